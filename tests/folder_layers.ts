@@ -19,7 +19,7 @@ export const DELIVERY_LAYERS = layersOf("actors/delivery", [
   "stats", // the backlog, hourly counts, charts
   "delays", // finds endpoints whose events wait too long
   "history", // lists, counts and traces of past events and attempts
-  "resend", // replay, recovery, redrive, and the choice among them
+  "resend", // sends past events again, and redrives dead letters
   "cancel", // ends waiting deliveries
   "trials", // test deliveries, challenges, dry runs
   "repair", // of dropped deliveries

@@ -15,7 +15,6 @@ import { cancel, type CancelChoice, previewCancel } from "./cancel/cancel.ts";
 import { challengeEndpoint } from "./trials/challenge.ts";
 import { Recoveries } from "./resend/recovery/recoveries.ts";
 import { redrive } from "./resend/redrive/redrive.ts";
-import { previewReplay, replay, type Selection } from "./resend/replay/replay.ts";
 import { skip } from "./cancel/skip.ts";
 import { type Example, testDelivery } from "./trials/test_delivery.ts";
 import { trace } from "./history/trace.ts";
@@ -80,13 +79,13 @@ export function wireOperations(d: Pipeline) {
     history: new History({ ...d, backlog }),
     /** Erases the payloads of an event or an owner. */
     erasures: new Erasures({ ...d, wake: () => d.background.request("payload_erasures") }),
-    /** Deliver again what endpoints have not received. */
+    /** The resends that run in the background. */
     recoveries,
     /** Finds degraded endpoints. */
     incidents: d.incidents,
     /** Early retries of what waits in backoff. */
     catchUps,
-    /** Resends events by a replay, a recovery or a catch-up. */
+    /** Sends past events again. */
     resender: new Resender({
       ...d,
       recoveries,
@@ -137,11 +136,6 @@ function deliveriesOf(d: Pipeline, catchUps: CatchUps, tender: Tender, delays: D
     tryFilter: (endpoint: Receiver) => tryFilter(endpoint, d),
     /** Runs code on the endpoint's last events. Changes nothing. */
     tryOut: (endpoint: EndpointId, code: string) => tryOut(endpoint, code, d),
-    /** Queues a replay. Throws `invalid_request` over 1,000 events. */
-    replay: (endpoint: EndpointId, selection: Selection, extra?: Write[]) =>
-      replay(endpoint, selection, d, extra),
-    /** What a replay would queue now. Changes nothing. */
-    previewReplay: (endpoint: EndpointId, selection: Selection) => previewReplay(endpoint, selection, d),
     /** Puts a dead letter's job back. Null when there is none. */
     redrive: (id: Id<"deadLetter">, extra?: Write[]) => redrive(id, d, extra),
     /** Deletes or rebuilds a damaged row, and clears its report. Null when there is none. */

@@ -8,8 +8,7 @@ import type { Kv } from "../../lib/store/kv.ts";
 import type { TenantRow } from "../../lib/store/rows/tenants.ts";
 import { readStates } from "../delivery/attempts/delivery_state.ts";
 import type { Directory } from "../delivery/endpoints/directory.ts";
-import type { Resender } from "../delivery/resend/resender.ts";
-import type { ResendSelection } from "../delivery/resend/selection.ts";
+import type { Resender, ResendRequest } from "../delivery/resend/resender.ts";
 import type { Appended } from "../outbox/owner.ts";
 
 export interface ForwardAgainDeps {
@@ -28,7 +27,7 @@ export async function forwardAgain(
   { id, key, ...types }: Appended & EventTypes,
   charge: () => Promise<void>,
 ): Promise<boolean> {
-  const selection: ResendSelection = { status: "undelivered", event_ids: [id] }, failed: EndpointId[] = [];
+  const selection: ResendRequest = { status: "undelivered", event_ids: [id] }, failed: EndpointId[] = [];
   for (const { row } of await d.directory.candidates({ tenant: tenant.id, partner: tenant.partner_id })) {
     if (!row.enabled || row.deleted_at !== null || !takesEvent(row.events, types)) continue;
     if ((await readStates(d.kv, row.id, [key]))[0]!.row?.status === "succeeded") continue;

@@ -24,10 +24,14 @@ export interface Metered {
   profile: string | undefined;
 }
 
-/** Runs `work`. In its cost, CPU times, statements and DNS queries are divided by the events that it sent. */
+/**
+ * Runs `work`. In its cost, CPU times, statements and DNS queries are divided by the events that it sent.
+ * @param resent the events that it sent again
+ */
 export async function metered<T>(
   { service, receivers, traffic, profile }: Metered,
   work: () => Promise<T>,
+  resent: number = 0,
 ): Promise<[result: T, cost: Found]> {
   const { pid, postgres, store } = service;
   const endProfile = profile === undefined ? undefined : await startProfile();
@@ -45,7 +49,7 @@ export async function metered<T>(
 
   const cpu = await cpuMsOf(service, receivers),
     statements = postgres ? await readStatements(postgres, store) : [];
-  const counts = await receivers.counts(), events = traffic.events.length - sentBefore;
+  const counts = await receivers.counts(), events = traffic.events.length - sentBefore + resent;
   await sample();
   const cost = {
     events,

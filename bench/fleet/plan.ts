@@ -8,11 +8,22 @@ import { findNode, type Runtime, RUNTIMES } from "../sides.ts";
 import { storesOf } from "../suite/plan.ts";
 import { errors, hanging, workers } from "./phases/one_tenant.ts";
 import type { Phase, Sizes } from "./phases/phase.ts";
+import { resend } from "./phases/resend.ts";
 import { announce, peak, quiet, steady, sustained } from "./phases/whole_fleet.ts";
 import { MAX_TENANTS } from "./receivers/hosts.ts";
 import { baselineOfFlags, type Build, WORKING_TREE } from "./service/packages.ts";
 
-export const PHASES = { errors, hanging, workers, steady, peak, sustained, quiet, announce } satisfies Record<
+export const PHASES = {
+  errors,
+  hanging,
+  workers,
+  steady,
+  peak,
+  sustained,
+  quiet,
+  announce,
+  resend,
+} satisfies Record<
   string,
   Phase
 >;

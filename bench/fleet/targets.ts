@@ -85,6 +85,14 @@ const FIGURES: Record<PhaseName, Figure[]> = {
   ],
   quiet: ONCE_TO_EACH_HOST,
   announce: ONCE_TO_EACH_HOST,
+  resend: ["small", "large"].flatMap((size): Figure[] => [
+    [`${size} first cpuMs`, `${size}: CPU to accept and deliver an event, ms`],
+    [`${size} first statements`, `${size}: statements to accept and deliver an event`],
+    ...["delivered", "failed"].flatMap((events): Figure[] => [
+      [`${size} ${events} cpuMs`, `${size}: CPU to resend ${events} events, × that`, atMost(2)],
+      [`${size} ${events} statements`, `${size}: statements to resend ${events} events, × that`, atMost(3)],
+    ]),
+  ]),
 };
 
 export interface FleetReport {

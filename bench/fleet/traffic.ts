@@ -64,10 +64,11 @@ export class Traffic implements Disposable {
     count: number,
     tenantOf: (i: number) => number,
     limitMs: number = Infinity,
+    batchSize: number = BATCH_SIZE,
   ): Promise<SentEvent[]> {
     const sent: SentEvent[] = [], deadline = nowMs() + limitMs;
     while (sent.length < count && nowMs() < deadline) {
-      const length = Math.min(BATCH_SIZE, count - sent.length);
+      const length = Math.min(batchSize, count - sent.length);
       const batch = Array.from({ length }, (_, i) => this.#create(tenantOf(sent.length + i)));
       const response = this.#producer.postBatch(
         this.service.key,

@@ -4,8 +4,8 @@ import type { TypeDeps } from "../../actors/accounts/subscriptions/check_subscri
 import { auditWrites } from "../../actors/audit/write.ts";
 import { throttledUntil } from "../../actors/delivery/endpoints/throttle.ts";
 import * as z from "zod";
-import { MAX_REPLAY_IDS } from "../../actors/delivery/resend/replay/replay.ts";
-import { seenBy } from "../../actors/delivery/resend/candidates.ts";
+import { MAX_NAMED_EVENTS } from "../../actors/delivery/resend/limits.ts";
+import { seenBy } from "../../actors/delivery/resend/select/sendable.ts";
 import { keysOfIds } from "../../lib/store/events/event_ids.ts";
 import { readRows } from "../../lib/store/events/event_store.ts";
 import { idOfKey } from "../../lib/ids.ts";
@@ -105,7 +105,7 @@ export async function exampleOf(
 }
 
 const replayBody = z.union([
-  z.strictObject({ event_ids: z.array(givenId).min(1).max(MAX_REPLAY_IDS) }),
+  z.strictObject({ event_ids: z.array(givenId).min(1).max(MAX_NAMED_EVENTS) }),
   z.strictObject({ since: windowStart, until: windowEnd, status: attemptStatus.optional() })
     .refine(({ since, until }) => since < until, { path: ["until"], message: "must be after since" }),
 ]);
@@ -123,7 +123,7 @@ export const selectionBody = z.strictObject({
   message: "must be after since",
 });
 const cancelBody = selectionBody.safeExtend({
-  event_ids: z.array(givenId).min(1).max(MAX_REPLAY_IDS).optional().meta({
+  event_ids: z.array(givenId).min(1).max(MAX_NAMED_EVENTS).optional().meta({
     description: "Only these events. Your own `event_id` selects that event of every owner. Absent: all.",
   }),
   count_limit: z.int().min(1).optional().meta({
@@ -164,7 +164,7 @@ type Needs =
   & AuditDeps
   & PageDeps
   & TypeDeps
-  & Uses<"eventTypes" | "deliveries" | "exchanges" | "versionList" | "owners">;
+  & Uses<"eventTypes" | "deliveries" | "resender" | "exchanges" | "versionList" | "owners">;
 
 export const deliveryRoutes: Route<Needs>[] = [
   route({
@@ -237,7 +237,7 @@ export const deliveryRoutes: Route<Needs>[] = [
       const { event, event_id } = await attemptOf(services.kv, webhook_id, delivery_id);
       const extra = await audit(services, "webhook.redelivered", endpoint, key, { event_ids: [event_id] });
       return {
-        body: await services.deliveries.replay(webhook_id, { keys: [event] }, extra),
+        body: await services.resender.replay(webhook_id, { keys: [event] }, extra),
       };
     },
   }),
@@ -254,16 +254,11 @@ export const deliveryRoutes: Route<Needs>[] = [
     status: 202,
     handler: async ({ params: { webhook_id }, body, endpoint, key, services }) => {
       live(endpoint);
-      const selection = "event_ids" in body ? body : {
-        since: body.since,
-        until: body.until,
-        ...(body.status === undefined ? {} : { status: body.status }),
-      };
       const extra = await audit(services, "webhook.replayed", endpoint, key, body);
       const warnings = "event_ids" in body
         ? await eventIdWarnings(services.kv, endpoint, body.event_ids)
         : [];
-      return { body: withWarnings(await services.deliveries.replay(webhook_id, selection, extra), warnings) };
+      return { body: withWarnings(await services.resender.replay(webhook_id, body, extra), warnings) };
     },
   }),
   route({

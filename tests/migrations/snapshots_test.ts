@@ -90,7 +90,7 @@ for (const release of sampleOf(RELEASES)) {
       const url = "https://late.example.com/in";
       w.time.now += 1;
       const { id } = await w.done(w.endpoint(value!, url));
-      await w.done(w.first.system.deliveries.replay(id, { event_ids: [seen] }));
+      await w.done(w.first.system.resender.replay(id, { event_ids: [seen] }));
       await w.advance(10 * SECOND_MS);
       const got = new Map(w.net.to(url).map((request) => [request.id, request.body]));
       assert.deepEqual([...got.keys()].sort(), [sent, other!.id].sort(), "its id finds both");

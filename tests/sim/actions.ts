@@ -17,7 +17,7 @@ import { createEndpoint, deleteEndpoint, updateEndpoint } from "../../actors/acc
 import { updatePartner } from "../../actors/accounts/tenants/tenancy.ts";
 import { setTransformation } from "../../actors/accounts/endpoints/transformations.ts";
 import { deleteEvents } from "../../actors/delivery/matching/erased_events.ts";
-import type { Selection } from "../../actors/delivery/resend/replay/replay.ts";
+import type { ReplayRequest } from "../../actors/delivery/resend/resender.ts";
 import type { Isolate } from "./isolate.ts";
 import { MOODS } from "./acts.ts";
 import { NEVER_FAILS, skipping } from "./code.ts";
@@ -272,8 +272,8 @@ export async function skip(
   world.tally.count(`skipped_${state}`);
 }
 
-function replay({ isolate, world }: Stage, row: EndpointRow, selection: Selection): Promise<unknown> {
-  return isolate.system.deliveries.replay(row.id, selection)
+function replay({ isolate, world }: Stage, row: EndpointRow, selection: ReplayRequest): Promise<unknown> {
+  return isolate.system.resender.replay(row.id, selection)
     .then(({ queued }) => world.tally.count("replayed", queued));
 }
 

@@ -168,8 +168,8 @@ export const BREAKS: readonly Break[] = [
   {
     invariant: "R1",
     fault: "events older than the window are replayed",
-    was: "if (event.at >= d.now() - await d.windowOf(event)) events",
-    is: "events",
+    was: "return event.at >= d.now() - await d.windowOf(event) ?",
+    is: "return true ?",
     test: "the window counts from occurred_at",
   },
   {

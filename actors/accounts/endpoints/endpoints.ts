@@ -139,7 +139,7 @@ export async function updateEndpoint(
       writes,
     });
     await demandOfferedChanges(edit, old, next);
-    const resumed = await withResume(d, old, next);
+    const resumed = withResume(d, old, next);
     const { row, writes: notices } = await withAlertNotice(d, old, resumed.row, null);
     const before = matchingBefore(old, changedSettings(old, row));
     writes.push(

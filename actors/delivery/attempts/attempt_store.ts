@@ -16,7 +16,7 @@ import {
   type DeliveryState,
   type StoredAttempt,
 } from "../../../lib/store/rows/attempts.ts";
-import { type Blocks, entriesIn, type Range } from "../../../lib/store/events/blocks.ts";
+import { type Blocks, BUCKET_CHARS, entriesIn, type Range } from "../../../lib/store/events/blocks.ts";
 import { pointersOf } from "./late_attempts.ts";
 import { attemptsOfRow } from "./first_attempts.ts";
 
@@ -84,12 +84,15 @@ export async function readAttempts(
   read: typeof getAll = getAll,
 ): Promise<(AttemptRow | null)[]> {
   const found = await read(kv, ids.map((id) => attemptKeys.attempt(endpoint, id)));
-  return await Promise.all(ids.map(async (id, i) => {
-    const { value } = found[i]!;
-    if (value !== null) return value;
-    for await (const row of attemptsIn(kv, endpoint, { from: id, to: id + "0" })) return row;
-    return null;
+  // The others may be in blocks. Those of one bucket are decoded once.
+  const others = ids.filter((_, i) => found[i]!.value === null).sort(),
+    inBlocks = new Map<AttemptId, AttemptRow>();
+  const buckets = Map.groupBy(others, (id) => id.slice(0, PREFIX.delivery.length + 1 + BUCKET_CHARS));
+  await Promise.all(Array.from(buckets.values(), async (some) => {
+    const range = { from: some[0]!, to: some.at(-1)! + "0" };
+    for await (const row of attemptsIn(kv, endpoint, range)) inBlocks.set(row.id, row);
   }));
+  return ids.map((id, i) => found[i]!.value ?? inBlocks.get(id) ?? null);
 }
 
 /** Throws `not_found` (404). */

@@ -9,6 +9,7 @@ import { SECOND_MS } from "../../../lib/limits.ts";
 import { after, type Key } from "../../../lib/store/key.ts";
 import { type Check, getAll, type Kv, type KvEntryMaybe, MAX_GET_MANY_KEYS } from "../../../lib/store/kv.ts";
 import { attemptKeys, type DeliveryState } from "../../../lib/store/rows/attempts.ts";
+import { KEEP_OFF_MS } from "../../../lib/store/rows/jobs.ts";
 import { recoveryKeys } from "../../../lib/store/rows/recoveries.ts";
 import type { Delivery, Recorded, StateRead } from "../model/delivery.ts";
 import { stateAfter } from "./attempt_store.ts";
@@ -123,13 +124,15 @@ export function stateChecks(
 }
 
 /** D1: what must be as it was read, so that an attempt is on record once. Nothing on the hot path. */
-export function recordChecks({ item, target, state }: Delivery): Check[] {
+export function recordChecks({ item, target, state, event, claim }: Delivery): Check[] {
   if (state === null) return [];
   const endpoint = target.row.id;
   if (state.replays !== undefined) {
     return [{ key: recoveryKeys.replays(endpoint), versionstamp: state.replays }];
   }
-  if (item.replay) return stateChecks(endpoint, item.event, state);
+  // No first attempt of the hot path is recorded so long after its event. A platform event has the time of its cause.
+  const isPastHotPath = event !== null && event.kind !== "platform" && claim.takenAt - event.at > KEEP_OFF_MS;
+  if (item.replay && !isPastHotPath) return stateChecks(endpoint, item.event, state);
   return [{ key: attemptKeys.deliveryState(endpoint, item.event), versionstamp: state.versionstamp }];
 }
 

@@ -40,6 +40,8 @@ import { lateAttempts, pointersOf } from "./late_attempts.ts";
 const DELIVERY = `${PREFIX.delivery}_`;
 /** From so many on attempts share a row: one alone would need as many rows. */
 export const WORTH_A_BLOCK = 2;
+/** The reads of so many buckets share a statement on PostgreSQL. */
+const BUCKETS_AT_ONCE = 16;
 
 /** The mark that is written with the block that has the event's first attempt. */
 export const markOf = (event: EventKey): string => DELIVERY + event.slice(0, BUCKET_CHARS);
@@ -111,14 +113,18 @@ export async function readFirsts(
   }
   for (const [i, mark] of marks.entries()) {
     const { versionstamp } = found[alone.length + i]!;
-    if (versionstamp === null) continue;
-    firsts.marks.set(mark, versionstamp);
-    const range = { from: mark, to: mark + "~" }; // letters of a ULID sort before it
-    for await (const { position, value } of rowsIn(kv, attemptKeys.attemptsOf(endpoint), range)) {
-      if (typeof value !== "string") continue;
-      const told = [...attemptsOfRow(endpoint, position, value), ...pointersOf(position, value)];
-      for (const { event, id } of told) firsts.ids.set(event, id);
-    }
+    if (versionstamp !== null) firsts.marks.set(mark, versionstamp);
   }
+  const unread = firsts.marks.keys();
+  await Promise.all(Array.from({ length: Math.min(firsts.marks.size, BUCKETS_AT_ONCE) }, async () => {
+    for (const mark of unread) {
+      const range = { from: mark, to: mark + "~" }; // letters of a ULID sort before it
+      for await (const { position, value } of rowsIn(kv, attemptKeys.attemptsOf(endpoint), range)) {
+        if (typeof value !== "string") continue;
+        const told = [...attemptsOfRow(endpoint, position, value), ...pointersOf(position, value)];
+        for (const { event, id } of told) firsts.ids.set(event, id);
+      }
+    }
+  }));
   return firsts;
 }

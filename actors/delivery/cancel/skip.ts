@@ -3,11 +3,12 @@ import { invalidState } from "../../../lib/errors.ts";
 import type { StoredEvent } from "../../../lib/store/events/event_store.ts";
 import type { Write } from "../../../lib/store/kv.ts";
 import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
+import { readState } from "../attempts/delivery_state.ts";
 import { cancelIn } from "../order/cancel_places.ts";
 import { isDeadLetter, isItemOf } from "../order/holders.ts";
 import { type Standing, standingOf } from "../order/standing.ts";
 import { cancelJobs } from "./cancel.ts";
-import { newRuns, type ReplayDeps, withState } from "../resend/replay/replay.ts";
+import { newRuns, type QueueDeps } from "../resend/queue/new_runs.ts";
 
 /**
  * `extra` rows (audit) are written once it is done.
@@ -16,7 +17,7 @@ import { newRuns, type ReplayDeps, withState } from "../resend/replay/replay.ts"
 export async function skip(
   endpoint: EndpointRow,
   event: StoredEvent,
-  d: ReplayDeps,
+  d: QueueDeps,
   extra: Write[] = [],
 ): Promise<boolean> {
   const standing = await standingOf(d.kv, endpoint, event);
@@ -31,7 +32,7 @@ export async function skip(
   return true;
 }
 
-async function end({ ref, place }: Standing, event: StoredEvent, d: ReplayDeps): Promise<boolean> {
+async function end({ ref, place }: Standing, event: StoredEvent, d: QueueDeps): Promise<boolean> {
   if (place?.state === "waits") return await cancelIn(ref, [event.seq!], d) > 0;
   if (place?.state !== "stopped" && !await isDeadLetter(d.kv, ref.endpoint, event.key, place)) {
     return place !== null && await cancelJobs(ref.endpoint, isItemOf(place), d) > 0;
@@ -39,9 +40,9 @@ async function end({ ref, place }: Standing, event: StoredEvent, d: ReplayDeps):
   // No job row goes on with it. So it gets a new run, which is cancelled.
   return await d.betweenRecords(async () => {
     await d.directory.refresh();
-    const target = (await d.directory.endpoint(ref.endpoint))!,
-      [lost] = await withState(target, [event], d);
-    const { ok } = await d.committer.commit(await newRuns(target, [{ ...lost!, cancelled: true }], d));
+    const target = (await d.directory.endpoint(ref.endpoint))!;
+    const state = await readState(d.kv, ref.endpoint, event.key);
+    const { ok } = await d.committer.commit(await newRuns(target, [{ event, state, cancelled: true }], d));
     d.poke();
     return ok;
   });

@@ -17,6 +17,7 @@ import { readAttempts } from "../attempts/attempt_store.ts";
 import { readStates } from "../attempts/delivery_state.ts";
 import { throttledUntil } from "../endpoints/throttle.ts";
 import type { Matcher } from "../matching/matcher.ts";
+import type { StateRead } from "../model/delivery.ts";
 import { heldBy, type Target } from "../model/target.ts";
 import type { ListedEvent } from "./list_events.ts";
 import { type OpenDeliveries, readOpenDeliveries } from "./open_deliveries.ts";
@@ -128,8 +129,11 @@ export class ProgressReader {
     return !endpoint.filter || await this.d.matcher.verdict(event, endpoint) === null;
   }
 
-  /** What is on record of each event. */
-  async facts(target: Target, events: readonly EventKey[]): Promise<Map<EventKey, DeliveryFacts>> {
+  /** What is on record of each event. `read` has the versions that a commit checks. */
+  async facts(
+    target: Target,
+    events: readonly EventKey[],
+  ): Promise<Map<EventKey, DeliveryFacts & { read: StateRead }>> {
     const { kv } = this.d, { id } = target.row;
     const [states, missed] = await Promise.all([
       readStates(kv, id, events, this.#readFirsts, this.#readStateRows),
@@ -138,8 +142,8 @@ export class ProgressReader {
     const lastIds = states.flatMap(({ row }) => row !== null && needsLastAttempt(row) ? row.ids.at(-1)! : []);
     const attempts = new Map((await this.attempts(id, lastIds)).map((row) => [row?.event, row]));
     return new Map(events.map((event, i) => {
-      const last = attempts.get(event) ?? null;
-      return [event, { target, state: states[i]!.row, missed: missed[i]!.value !== null, last }];
+      const last = attempts.get(event) ?? null, read = states[i]!;
+      return [event, { target, state: read.row, missed: missed[i]!.value !== null, last, read }];
     }));
   }
 }

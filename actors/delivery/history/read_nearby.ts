@@ -1,7 +1,7 @@
 /** Reads rows of one family whose keys end in ids of nearly the same time. One range read then replaces many lookups. */
 import { ulidTime } from "../../../lib/ids.ts";
 import { after, type Key } from "../../../lib/store/key.ts";
-import { getAll, type Kv, type KvEntryMaybe } from "../../../lib/store/kv.ts";
+import { BULK_ROWS, getAll, type Kv, type KvEntryMaybe } from "../../../lib/store/kv.ts";
 
 const positionOf = (key: Key<unknown>): string => key.at(-1) as string;
 
@@ -15,7 +15,10 @@ export function spanOf(keys: readonly Key<unknown>[]): number {
 export async function readNearby<T>(kv: Kv, wanted: readonly Key<T>[]): Promise<KvEntryMaybe<T>[]> {
   const sorted = wanted.toSorted((a, b) => positionOf(a) < positionOf(b) ? -1 : 1), limit = 2 * wanted.length;
   const rows: KvEntryMaybe<T>[] = await Array.fromAsync(
-    kv.list({ start: sorted[0]!, end: after(sorted.at(-1)!) }, { limit, batchSize: Math.min(limit, 500) }),
+    kv.list({ start: sorted[0]!, end: after(sorted.at(-1)!) }, {
+      limit,
+      batchSize: Math.min(limit, BULK_ROWS),
+    }),
   );
   if (rows.length === limit) {
     const reached = positionOf(rows.at(-1)!.key);

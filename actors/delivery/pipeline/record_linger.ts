@@ -5,6 +5,7 @@
  * The job row covers a result that lingers (J1), so a crash only repeats the request.
  */
 import type { TimerId, Timers } from "../../../lib/runtime/ports.ts";
+import { type DeliverItem, isRetry, isUrgent } from "../../../lib/store/rows/jobs.ts";
 import { isGone } from "../endpoints/health.ts";
 import type { Result } from "../model/delivery.ts";
 import { asksToDisable } from "../model/delivery_control.ts";
@@ -28,9 +29,14 @@ export interface LingerDeps {
 const isOrdinary = (result: Result): boolean =>
   result.kind === "succeeded" || result.kind === "failed" && !result.retryAfterMs && !isGone(result);
 
+/** The first attempt of a resend of several events. Its recovery looks at many results at once. */
+const isOfBulkResend = (item: DeliverItem): boolean => item.replay && !isRetry(item) && !isUrgent(item);
+
 /** The next event of an ordered owner and a catch-up both wait for the record of the result before them. */
-const isAwaited = (result: Result): boolean =>
-  !isOrdinary(result) || result.delivery.line !== undefined || result.delivery.state !== null;
+function isAwaited(result: Result): boolean {
+  const { line, state, item } = result.delivery;
+  return !isOrdinary(result) || line !== undefined || state !== null && !isOfBulkResend(item);
+}
 
 export class RecordLinger {
   #until = -Infinity;

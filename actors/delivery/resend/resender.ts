@@ -1,35 +1,45 @@
 /**
- * Resend: one operation that picks a mechanism for each selected event. No event gets two of them.
+ * Resend: past events go to one endpoint again. Read this file first of its folder.
  *
- *   pending, or its retry is due    none: its job sends it. A job that is a dead letter is put back
- *   retrying                        "retry now". A recovery if there is a filter, or the endpoint is paused
- *   failed                          a recovery
- *   named, or delivered ones too    a replay. A recovery if they are too many for one
+ *   request ─▶ Selection ─▶ select/search.ts ─▶ queue/new_runs.ts ─▶ Deliver jobs, behind the endpoint's new events
  *
- * It also lifts the endpoint's throttle, for which all of these would wait. A single named event passes it instead,
- * and goes ahead of the endpoint's backlog.
+ * Named events are queued within the request (`queue/queue_now.ts`), and so is a small selection that includes delivered
+ * ones. Any other is stored as a recovery (`recovery/`), which searches and queues a window of events at a time.
+ *
+ * A delivery that a job is about to send gets no new run, and a job that is a dead letter is put back (`redrive/`). If all
+ * of an endpoint's retries are wanted, they need none either: a catch-up brings them forward, on their own schedule.
+ *
+ * A resend also lifts the endpoint's throttle, for which its events would wait. A single named event passes it instead.
  */
 import { invalidRequest, invalidState, notFound } from "../../../lib/errors.ts";
-import type { EndpointId, Id } from "../../../lib/ids.ts";
+import type { EndpointId, EventKey, Id } from "../../../lib/ids.ts";
 import { change } from "../../../lib/store/commit/change.ts";
+import { keysOfIds } from "../../../lib/store/events/event_ids.ts";
 import { setRow, type Write } from "../../../lib/store/kv.ts";
-import { endpointKeys } from "../../../lib/store/rows/endpoints.ts";
-import type { Loss } from "../../../lib/store/rows/recoveries.ts";
+import type { AttemptStatus } from "../../../lib/store/rows/attempts.ts";
+import { endpointKeys, scopeOfEndpoint } from "../../../lib/store/rows/endpoints.ts";
+import { loss, storedSelector } from "../../../lib/store/rows/recoveries.ts";
 import type { CatchUps } from "../catch_up/catch_ups.ts";
 import { throttledUntil, withThrottleLifted } from "../endpoints/throttle.ts";
 import { heldBy, type Target } from "../model/target.ts";
-import type { RecoverySelection } from "./recovery/new_recovery.ts";
-import type { Recoveries } from "./recovery/recoveries.ts";
-import { MAX_REPLAY_EVENTS, prioritize, queueRuns, type ReplayDeps } from "./replay/replay.ts";
-import { deadLetteredEvents, redriveSelected } from "./redrive/dead_letters.ts";
-import type { Search } from "./candidates.ts";
-import { findStored, type StoredFind, withoutQueued } from "./find_stored.ts";
-import { findFailed, findPending, findRetrying } from "./find_undelivered.ts";
-import { progressWrites, readProgress, type ResendProgress } from "./progress.ts";
-import { type CountedStatus, type Found, isUndelivered, LOSSES, type ResendSelection } from "./selection.ts";
-import { readTracked, trackResend } from "./tracking.ts";
+import { MAX_COUNTED, MAX_QUEUED_EVENTS, MAX_SCANNED } from "./limits.ts";
+import { latestWrite, readProgress, readTracked, type ResendProgress, track } from "./progress.ts";
+import { queueNow } from "./queue/queue_now.ts";
+import { type Recoveries, targetOf } from "./recovery/recoveries.ts";
+import type { StepDeps } from "./recovery/step.ts";
+import { redriveSelected } from "./redrive/dead_letters.ts";
+import { findAll, type Found, isQueued, isSendable, type Sendable } from "./select/search.ts";
+import {
+  COUNTED_AS,
+  isUndelivered,
+  type Selection,
+  SELECTORS,
+  type Standing,
+  type StatusSelector,
+} from "./select/selection.ts";
+import { seenBy } from "./select/sendable.ts";
 
-export interface ResenderDeps extends ReplayDeps {
+export interface ResenderDeps extends StepDeps {
   recoveries: Recoveries;
   catchUps: Pick<CatchUps, "retryNow" | "resume">;
   /** The endpoint's lane sends without waiting for its pause. */
@@ -38,9 +48,20 @@ export interface ResenderDeps extends ReplayDeps {
   wake(endpoint: EndpointId): Promise<unknown>;
 }
 
+export interface ResendRequest extends Pick<Selection, "types" | "since" | "until"> {
+  status: StatusSelector;
+  /** Ids on the wire, or those of the producer. */
+  event_ids?: string[] | undefined;
+}
+
+export type ReplayRequest =
+  | { event_ids: string[] }
+  | { keys: EventKey[] }
+  | { since: number; until: number; status?: AttemptStatus | undefined };
+
 export interface Resent {
   count: number;
-  by_status: Record<CountedStatus, number>;
+  by_status: Record<typeof COUNTED_AS[Standing], number>;
   /** False: the counts are lower bounds. */
   exact: boolean;
   /** The events wait until the endpoint is resumed, or its partner is reactivated. */
@@ -50,66 +71,104 @@ export interface Resent {
   resend_id?: Id<"resend">;
 }
 
-interface Plan extends Found {
-  replay?: StoredFind[];
-  recover?: Pick<RecoverySelection, "what" | "stored">;
-  retryNow?: boolean;
+interface Counted {
+  selection: Selection;
+  /** Those that can be sent, oldest first. */
+  events: Sendable[];
+  exact: boolean;
+  /** The standings of which some deliveries may need to be sent, or ended. */
+  unserved: Set<Standing>;
 }
 
-/** The deliveries of each status that a count examines at most. */
-export const MAX_COUNTED = 10_000;
-const NONE = { events: [], exact: true, hasMissed: false };
+/** Undelivered events are counted in the order of a delivery's way, so that one which moves on meanwhile is found. */
+const STAGES: Standing[][] = [["pending"], ["failing"], ["missed", "dead"]];
 
 export class Resender {
   constructor(readonly d: ResenderDeps) {}
 
   /** Counts what `resend` would send, also for a disabled endpoint. Changes nothing. @throws ApiError 404 */
-  async preview(
-    endpoint: EndpointId,
-    selection: ResendSelection,
-    limit: number = MAX_COUNTED,
-  ): Promise<Resent> {
-    const target = await this.#target(endpoint);
-    return resultOf(target, await this.#plan({ target, selection, limit }), null);
+  async preview(endpoint: EndpointId, request: ResendRequest, limit: number = MAX_COUNTED): Promise<Resent> {
+    const target = await targetOf(endpoint, this.d);
+    return resultOf(target, await this.#count(target, request, limit), null);
   }
 
   /**
    * @param audit joins the first commit
    * @param limit bounds the count, not what is sent
-   * @throws ApiError 404; 409 for a disabled endpoint; 400 if a replay would be too large
+   * @throws ApiError 404; 409 for a disabled endpoint; 400 if the ids name too many events
    */
   async resend(
     endpoint: EndpointId,
-    selection: ResendSelection,
+    request: ResendRequest,
     audit: readonly Write[] = [],
     limit: number = MAX_COUNTED,
     isTracked = false,
   ): Promise<Resent> {
-    const { d } = this, target = await this.#target(endpoint), extra = [...audit];
+    const { d } = this, target = await targetOf(endpoint, d), extra = [...audit];
     if (!target.row.enabled) {
       throw invalidState("Cannot resend: the endpoint is disabled.", "Enable it first.");
     }
-    const plan = await this.#plan({ target, selection, limit });
-    const isSingle = selection.event_ids?.length === 1 && plan.events.length <= 1;
-    if (plan.replay) {
-      const events = isSingle ? await prioritize(target, plan.replay, d) : plan.replay;
-      await this.#replay(target, events, plan.exact, extra.splice(0));
+    const counted = await this.#count(target, request, limit), { selection } = counted;
+    const isSingle = request.event_ids?.length === 1 && counted.events.length <= 1;
+    const isFiltered =
+      (selection.keys ?? selection.types ?? selection.since ?? selection.until) !== undefined;
+    const isOfUndelivered = isUndelivered(selection.standings);
+    let recovery: Id<"recovery"> | null = null;
+    if (selection.keys || !isOfUndelivered && isFew(counted)) {
+      demandFew(counted);
+      await queueNow(target, counted.events, { isSingle, onlyIdle: true, extra: extra.splice(0) }, d);
+    } else {
+      const byCatchUp = isOfUndelivered && !isFiltered && heldBy(target) === null;
+      const standings = selection.standings.filter((one) =>
+        one !== "pending" && !(byCatchUp && one === "failing")
+      );
+      // The recovery comes first: at an ordered endpoint it keeps the retries behind older events (Q1).
+      if (standings.some((one) => counted.unserved.has(one))) {
+        recovery = await this.#recover(endpoint, request, standings, counted, extra.splice(0));
+      }
+      await redriveSelected(endpoint, selection, d);
+      if (byCatchUp && counted.unserved.has("failing")) await d.catchUps.retryNow(endpoint, extra.splice(0));
     }
-    // The recovery comes first: at an ordered endpoint it keeps the retries behind older events (Q1).
-    const recovery = plan.recover
-      ? await this.#recover(endpoint, selection, plan.recover, extra.splice(0))
-      : null;
-    if (!plan.replay) await redriveSelected(endpoint, selection, d);
-    if (plan.retryNow) await d.catchUps.retryNow(endpoint, extra.splice(0));
+
+    const events = counted.events.map(({ key, state }) => ({ key, first: (state.row?.attempt ?? 0) + 1 }));
+    const list = { endpoint, events, created_at: d.now(), ...recovery && { recovery } };
     // The progress of a single event is its new attempt.
-    if (selection.event_ids?.length !== 1) extra.push(...progressWrites(endpoint, plan, recovery, d.now()));
+    const isBulk = !isSingle && (events.length > 0 || !counted.exact);
+    if (isBulk) extra.push(latestWrite(list, counted.exact));
     if (extra.length > 0) await d.committer.commit({ checks: [], writes: extra });
-    if (!isSingle && mayHaveEvents(plan) || !plan.replay && !isFiltered(selection)) {
-      d.endPause(endpoint);
-      await this.#liftThrottle(target);
-    }
-    const result = resultOf(target, plan, recovery);
-    return isTracked ? { ...result, resend_id: await trackResend(d, endpoint, plan, recovery) } : result;
+    if (isBulk || !isFiltered) await this.#liftThrottle(target);
+    const result = resultOf(target, counted, recovery);
+    return isTracked ? { ...result, resend_id: await track(list, d) } : result;
+  }
+
+  /**
+   * Unlike a resend, a replay also queues what a job is about to send, takes a disabled endpoint, and lifts no throttle.
+   * @throws ApiError 404; 400 for too many events
+   */
+  async replay(
+    endpoint: EndpointId,
+    request: ReplayRequest,
+    extra: Write[] = [],
+  ): Promise<{ queued: number }> {
+    const { target, events } = await this.previewReplay(endpoint, request);
+    const named = "keys" in request ? request.keys : "event_ids" in request ? request.event_ids : [];
+    await queueNow(target, events, { isSingle: named.length === 1, onlyIdle: false, extra }, this.d);
+    return { queued: events.length };
+  }
+
+  /** What `replay` would queue. Changes nothing. @throws as `replay` does */
+  async previewReplay(
+    endpoint: EndpointId,
+    request: ReplayRequest,
+  ): Promise<{ target: Target; events: Sendable[] }> {
+    const target = await targetOf(endpoint, this.d);
+    const keys = "event_ids" in request ? await this.#keysOf(target, request.event_ids) : undefined;
+    const attempts = "status" in request ? request.status : undefined;
+    const selection = { standings: SELECTORS.all, keys, attempts, ...request };
+    const { found, exact } = await findAll(target, selection, MAX_SCANNED, this.d),
+      events = found.filter(isSendable);
+    demandFew({ events, exact });
+    return { target, events };
   }
 
   /** @throws ApiError 404 */
@@ -118,67 +177,60 @@ export class Resender {
   }
 
   /** The endpoint's unfinished resends, and the latest one if it is recent. */
-  progress(endpoint: EndpointId): Promise<ResendProgress[]> {
-    return readProgress(endpoint, this.d);
+  async progress(endpoint: EndpointId): Promise<ResendProgress[]> {
+    return await readProgress(endpoint, await this.d.recoveries.of(endpoint), this.d);
   }
 
-  async #plan(search: Search): Promise<Plan> {
-    const { d } = this, { target, selection } = search, { status, event_ids } = selection;
-    if (event_ids !== undefined || !isUndelivered(status)) {
-      const { events, exact } = await findStored(search, d), count = events.length;
-      const isLarge = event_ids === undefined && (!exact || count > MAX_REPLAY_EVENTS);
-      if (!isLarge || isUndelivered(status)) return { events, exact, replay: events };
-      const what = status === "all" ? LOSSES.undelivered : [];
-      return { events, exact, recover: { what, stored: { status, count, exact } } };
-    }
-    const what: readonly Loss[] = LOSSES[status], ended = what.filter((loss) => loss !== "failing");
-    const isEarly = !isFiltered(selection) && heldBy(target) === null;
-    // The searches follow a delivery's way, so that one which moves on meanwhile is found at least once.
-    const pending = status === "undelivered" ? await findPending(search, d) : NONE;
-    const retrying = what.includes("failing") ? await findRetrying(search, isEarly, d) : NONE;
-    const failed = ended.length > 0 ? await findFailed(search, ended, d) : NONE;
-    const parts: Found[] = [pending, retrying, failed];
-    const recovers = mayHaveEvents(failed) || failed.hasMissed || !isEarly && mayHaveEvents(retrying);
-    return {
-      events: [...new Map(parts.flatMap(({ events }) => events).map((one) => [one.key, one])).values()],
-      exact: parts.every(({ exact }) => exact),
-      retryNow: isEarly && mayHaveEvents(retrying),
-      ...recovers && { recover: { what: isEarly ? ended : what } },
-    };
+  #keysOf(target: Target, ids: string[]): Promise<EventKey[]> {
+    return keysOfIds(this.d.kv, ids, scopeOfEndpoint(target.row), seenBy(target));
   }
 
-  /** Leaves out what a job is about to send, so that a second request queues nothing twice. */
-  async #replay(target: Target, events: StoredFind[], exact: boolean, extra: Write[]): Promise<void> {
-    if (!exact || events.length > MAX_REPLAY_EVENTS) {
-      throw invalidRequest(
-        [{ path: "since", message: `covers more than ${MAX_REPLAY_EVENTS} events` }],
-        "Choose a shorter time range, or only undelivered events.",
-      );
+  async #count(
+    target: Target,
+    { status, event_ids, ...filter }: ResendRequest,
+    limit: number,
+  ): Promise<Counted> {
+    const keys = event_ids && await this.#keysOf(target, event_ids);
+    const standings: Standing[] = [...SELECTORS[status]];
+    if (keys && standings.includes("dead")) standings.push("abandoned");
+    const selection = { ...filter, standings, keys }, most = keys ? Infinity : limit;
+    const found = new Map<EventKey, Found>(), unserved = new Set<Standing>();
+    let exact = true;
+    for (const stage of status === "undelivered" && !keys ? STAGES : [standings]) {
+      const part = await findAll(target, { ...selection, standings: stage }, most, this.d);
+      for (const one of part.found) {
+        found.set(one.key, one);
+        // A missed event needs an end, even if it cannot be sent any more (J1).
+        if (isSendable(one) ? !isQueued(one) : one.standing === "missed") unserved.add(one.standing);
+      }
+      if (!part.exact) stage.forEach((standing) => unserved.add(standing));
+      exact &&= part.exact;
     }
-    const { d } = this, { id } = target.row, idle = new Set(await withoutQueued(id, events, d));
-    const stuck = idle.size < events.length ? await deadLetteredEvents(id, d) : null;
-    const wanted = events.filter((one) => idle.has(one) || stuck?.has(one.key));
-    await queueRuns(target, wanted, d, extra, { unlessChanged: true });
+    const events = [...found.values()].filter(isSendable).sort((a, b) => a.key < b.key ? -1 : 1);
+    return { selection, events, exact, unserved };
   }
 
   /** The new recovery replaces unfinished ones of the same selection, so that repeated requests do not pile up. */
   async #recover(
     endpoint: EndpointId,
-    { types, since, until }: ResendSelection,
-    which: NonNullable<Plan["recover"]>,
+    { status, types, since, until }: ResendRequest,
+    standings: readonly Standing[],
+    { events, exact }: Counted,
     extra: Write[],
   ): Promise<Id<"recovery">> {
-    const row = await this.d.recoveries.start(
-      endpoint,
-      { ...which, types, since, until, resend: true },
-      extra,
-    );
+    const what = loss.options.filter((one) => standings.includes(one));
+    const count = events.filter((one) => standings.includes(one.standing) && !isQueued(one)).length;
+    const { data: storedStatus } = storedSelector.safeParse(status);
+    const stored = storedStatus && { status: storedStatus, count, exact };
+    const request = { what, stored, types, since, until, resend: true } as const;
+    const row = await this.d.recoveries.start(endpoint, request, extra, exact ? count : undefined);
     await this.d.recoveries.cancelReplacedBy(row);
     return row.id;
   }
 
   async #liftThrottle({ row }: Target): Promise<void> {
     const { d } = this;
+    d.endPause(row.id);
     if (throttledUntil(row, d.now()) === null) return;
     await change(d.committer, row.id, async () => {
       const { key, value, versionstamp } = await d.kv.get(endpointKeys.endpoint(row.id));
@@ -193,22 +245,22 @@ export class Resender {
     await d.wake(row.id);
     d.catchUps.resume(row.id);
   }
-
-  async #target(endpoint: EndpointId): Promise<Target> {
-    await this.d.directory.refresh();
-    const target = await this.d.directory.endpoint(endpoint);
-    if (target === null || target.row.deleted_at !== null) throw notFound("webhook");
-    return target;
-  }
 }
 
-const isFiltered = ({ types, since, until }: ResendSelection): boolean =>
-  (types ?? since ?? until) !== undefined;
+/** Whether the events can be queued within a request. */
+const isFew = ({ events, exact }: Pick<Counted, "events" | "exact">): boolean =>
+  exact && events.length <= MAX_QUEUED_EVENTS;
 
-const mayHaveEvents = ({ events, exact }: Found): boolean => events.length > 0 || !exact;
+function demandFew(counted: Pick<Counted, "events" | "exact">): void {
+  if (isFew(counted)) return;
+  throw invalidRequest(
+    [{ path: "until", message: `the window holds more than ${MAX_QUEUED_EVENTS} events` }],
+    "Ask for a narrower window, or name the events.",
+  );
+}
 
-function resultOf(target: Target, { events, exact }: Found, recovery_id: Resent["recovery_id"]): Resent {
+function resultOf(target: Target, { events, exact }: Counted, recovery_id: Resent["recovery_id"]): Resent {
   const by_status = { pending: 0, retrying: 0, failed: 0, delivered: 0, other: 0 };
-  for (const { status } of events) by_status[status]++;
+  for (const { standing } of events) by_status[COUNTED_AS[standing]]++;
   return { count: events.length, by_status, exact, held: heldBy(target) !== null, recovery_id };
 }

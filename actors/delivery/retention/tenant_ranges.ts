@@ -8,7 +8,7 @@ import { type Kv, LEAST_CHECKS_PER_COMMIT } from "../../../lib/store/kv.ts";
 import { type EventBlock, type EventIndex, eventKeys } from "../../../lib/store/rows/events.ts";
 import type { TenantRow } from "../../../lib/store/rows/tenants.ts";
 import { transformationKeys } from "../../../lib/store/rows/transformations.ts";
-import { behind } from "../resend/recovery/losses.ts";
+import { behind } from "../../../lib/store/events/event_index.ts";
 import { retriedEvents } from "./retried_events.ts";
 import { type Indexed, rowsOfEvents } from "./event_rows.ts";
 import {

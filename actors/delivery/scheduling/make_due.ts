@@ -119,7 +119,7 @@ export async function unpark(whose: PartnerId | EndpointId, d: DirectoryDeps): P
 
 /**
  * Whether the deliveries of a row may end without an attempt. Not while an instance has claimed it. Nor when it is a replay that keeps off
- * a first attempt under way (`resend/replay/replay.ts`): one of the two attempts would be on record twice (D1).
+ * a first attempt under way (`resend/queue/new_runs.ts`): one of the two attempts would be on record twice (D1).
  */
 export function mayEnd(job: DeliverJob, key: KvKey, now: number): boolean {
   if (job.by !== undefined) return false;

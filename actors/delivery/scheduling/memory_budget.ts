@@ -23,7 +23,7 @@ const OVERSHOOT = 4;
 /** Until it is opened a Fanout job counts as this many deliveries or as its tenant's events suggest, and as the payload one commit can write. */
 const FANOUT_ROOM = 64;
 const FANOUT_BYTES = MAX_COMMIT_BYTES;
-/** The payload an item of a Deliver job counts as, until it is read. */
+/** The payload an item of a Deliver job counts as until it is read, unless it is known to be smaller. */
 const ITEM_BYTES = MAX_ENVELOPE_BYTES / 2;
 /** Tenants whose fan-out is remembered. */
 const MAX_WIDTHS = 10_000;
@@ -106,7 +106,10 @@ export class MemoryBudget {
   /** Promises room to a job until its deliveries are made. @returns what gives it back. */
   promise(whose: string, job: Job): () => void {
     const [count, bytes] = job.kind === "deliver"
-      ? [job.items.length, job.items.length * ITEM_BYTES]
+      ? [
+        job.items.length,
+        job.items.reduce((sum, { bytes = Infinity }) => sum + Math.min(bytes, ITEM_BYTES), 0),
+      ]
       : [job.deliveries ?? this.#expected(whose, job), FANOUT_BYTES];
     this.#change(whose, count, bytes);
     return () => this.#change(whose, -count, -bytes);

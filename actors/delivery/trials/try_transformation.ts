@@ -8,8 +8,9 @@ import { keysOfScope } from "../../../lib/store/events/event_index.ts";
 import { loadEvent, readRows } from "../../../lib/store/events/event_store.ts";
 import { scopeOfEndpoint } from "../../../lib/store/rows/endpoints.ts";
 import { cleanText } from "../../../lib/text/text.ts";
+import type { Directory } from "../endpoints/directory.ts";
 import type { Target } from "../model/target.ts";
-import { receivable, type ReplayDeps } from "../resend/replay/replay.ts";
+import { sendable, type SendableDeps } from "../resend/select/sendable.ts";
 import { HELLO } from "./test_delivery.ts";
 import type { Made } from "../transform/made.ts";
 import { runCodeNow } from "../transform/output.ts";
@@ -39,7 +40,7 @@ const PAGE = 20;
 export async function tryOut(
   id: EndpointId,
   code: string,
-  d: ReplayDeps & { sandbox: Sandbox; ids: Ids },
+  d: SendableDeps & { directory: Directory; sandbox: Sandbox; ids: Ids },
 ): Promise<Tried[]> {
   await d.directory.refresh();
   const target = await d.directory.endpoint(id);
@@ -62,8 +63,8 @@ export async function tryOut(
     if ("refused" in made) throw ownCodeRefused(d.sandbox, "code");
     return { made, logs, warnings };
   }
-  const oldest = await receivable(target, (await eventsWaiting(d.kv, endpoint)).slice(0, MAX_WAITING), d);
-  const wanted = new Set([...oldest.map(({ key }) => key), ...await newest(target, d)]);
+  const oldest = await sendable(target, (await eventsWaiting(d.kv, endpoint)).slice(0, MAX_WAITING), d);
+  const wanted = new Set([...oldest, ...await newest(target, d)]);
   for (const key of [...wanted].slice(0, MAX_TRIED)) {
     const event = await loadEvent(d.kv, key), waiting = (await eventsWaiting(d.kv, endpoint, key))[0] === key;
     if (event?.body) {
@@ -78,7 +79,7 @@ export async function tryOut(
   return [{ id: null, type: HELLO.type, waiting: false, ...ran }];
 }
 
-async function newest(target: Target, d: ReplayDeps): Promise<EventKey[]> {
+async function newest(target: Target, d: SendableDeps): Promise<EventKey[]> {
   const found: EventKey[] = [];
   let page: EventKey[] = [], scanned = 0, read = 0;
   const look = async () => {
@@ -87,7 +88,7 @@ async function newest(target: Target, d: ReplayDeps): Promise<EventKey[]> {
       takesEvent(target.row.events, rows.get(key) ?? { type: "" }) &&
       takesChannels(target.row.channels, rows.get(key)?.channels)
     );
-    found.push(...(await receivable(target, ofType, d)).map(({ key }) => key).sort().reverse());
+    found.push(...(await sendable(target, ofType, d)).reverse());
     read += ofType.length;
     page = [];
   };

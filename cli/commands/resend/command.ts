@@ -1,10 +1,9 @@
-/** `resend`: one event, or an endpoint's undelivered events. As for the console, the service picks the mechanism. */
+/** `resend`: one event, or an endpoint's undelivered events. */
 import {
   isUndelivered,
-  LOSSES,
-  REPLAYED,
+  SELECTORS,
   type StatusSelector,
-} from "../../../actors/delivery/resend/selection.ts";
+} from "../../../actors/delivery/resend/select/selection.ts";
 import { parseId } from "../../../lib/ids.ts";
 import type { Traced } from "../../../routes/api/events/trace.ts";
 import { isoOf, type Json, nullIfRefused, openApi, segment } from "../../api.ts";
@@ -32,7 +31,7 @@ export const resendCommand: Command = {
     status: {
       value: "STATUS",
       about: "which events (default undelivered)",
-      choices: [...Object.keys(LOSSES), ...REPLAYED],
+      choices: Object.keys(SELECTORS),
     },
     "dry-run": { about: "only count, and send nothing" },
     wait: { about: "wait for the attempts; exit 0 if all are delivered, 1 if not, 3 at the timeout" },
@@ -143,7 +142,7 @@ async function resendEvent(line: Line, id: string, body: object): Promise<Json[]
   if (matched.length === 0) {
     throw nothingToResend(id, "no endpoint receives it", `See why: pylota-webhooks events trace ${event.id}`);
   }
-  const targets = matched.filter(({ state }) => state !== "succeeded" || !isUndelivered(status));
+  const targets = matched.filter(({ state }) => state !== "succeeded" || !isUndelivered(SELECTORS[status]));
   if (targets.length === 0 && !line.has("wait")) {
     throw nothingToResend(
       id,

@@ -101,6 +101,8 @@ export const deliverItem = z.object({
   attempt: z.int().positive(),
   first: z.int().positive(),
   replay: z.boolean(),
+  /** The size of its payload, which a resend knows. Absent: the memory for a large one is set aside. */
+  bytes: z.int().positive().optional(),
   /** See `isUrgent`. Earlier releases ignore it, and let the delivery wait. */
   urgent: z.literal(true).optional(),
   /** A person has resent it without a replay: by "retry now" or a redrive. Earlier releases ignore it. */

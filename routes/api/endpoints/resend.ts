@@ -1,10 +1,9 @@
-/** Resend: one operation for any of an endpoint's events. The service picks the mechanism. */
+/** Resend: one operation for any of an endpoint's events. */
 import * as z from "zod";
 import { live } from "../../../actors/accounts/endpoints/endpoints.ts";
 import type { TypeDeps } from "../../../actors/accounts/subscriptions/check_subscriptions.ts";
-import { MAX_REPLAY_IDS } from "../../../actors/delivery/resend/replay/replay.ts";
-import { MAX_COUNTED } from "../../../actors/delivery/resend/resender.ts";
-import { LOSSES, REPLAYED, type StatusSelector } from "../../../actors/delivery/resend/selection.ts";
+import { MAX_COUNTED, MAX_NAMED_EVENTS } from "../../../actors/delivery/resend/limits.ts";
+import { SELECTORS, type StatusSelector } from "../../../actors/delivery/resend/select/selection.ts";
 import { givenId } from "../../../lib/json/id_schemas.ts";
 import { requireStorablePatterns } from "../../../lib/store/events/type_patterns.ts";
 import {
@@ -20,11 +19,11 @@ import { recoveryState } from "../../../lib/store/rows/recoveries.ts";
 import { instantShown, iso } from "../../server/schemas.ts";
 
 const resendBody = selectionBody.safeExtend({
-  status: z.enum([...Object.keys(LOSSES) as StatusSelector[], ...REPLAYED]).optional().meta({
+  status: z.enum(Object.keys(SELECTORS) as StatusSelector[]).optional().meta({
     description: "Default: `undelivered` (pending, `retrying` and `failed`), or `all` with `event_ids`. " +
       "`failed` is `dead` (no retry is left) and `missed` (the endpoint was disabled).",
   }),
-  event_ids: z.array(givenId).min(1).max(MAX_REPLAY_IDS).optional(),
+  event_ids: z.array(givenId).min(1).max(MAX_NAMED_EVENTS).optional(),
   track: z.boolean().optional().meta({
     description: "Return a `resend_id`, by which the result can be read for a day. A dry run has none.",
   }),

@@ -2,7 +2,7 @@
 import * as z from "zod";
 import { reachesTenant } from "../../../actors/accounts/model/reach.ts";
 import { tenantOf } from "../../../actors/accounts/tenants/tenancy.ts";
-import { MAX_ATTEMPTS_OF_DELIVERY } from "../../../actors/delivery/resend/replay/replay.ts";
+import { MAX_ATTEMPTS_OF_DELIVERY } from "../../../actors/delivery/attempts/early_budget.ts";
 import { invalidRequest, invalidState, notFound } from "../../../lib/errors.ts";
 import { DAY_MS } from "../../../lib/limits.ts";
 import { STOP_REASONS } from "../../../lib/failures/stop_reasons.ts";
@@ -40,7 +40,7 @@ const NOT_RESENT = "Cannot resend this message to this endpoint. The endpoint mu
   `channels, and the message must be no test, within the replay window and have fewer than ` +
   `${MAX_ATTEMPTS_OF_DELIVERY} attempts there.`;
 
-export const resendRoutes: Route<AuditDeps & Uses<"deliveries" | "recoveries" | "directory">>[] = [
+export const resendRoutes: Route<AuditDeps & Uses<"resender" | "recoveries" | "directory">>[] = [
   svixRoute({
     method: "POST",
     path: "/api/v1/app/{tenant_id}/msg/{msg_id}/endpoint/{endpoint_id}/resend",
@@ -60,11 +60,11 @@ export const resendRoutes: Route<AuditDeps & Uses<"deliveries" | "recoveries" | 
         throw invalidState("Cannot resend this message: the endpoint is disabled.", "Enable it first.");
       }
       const selection = { keys: [event.key] };
-      if ((await services.deliveries.previewReplay(endpoint.id, selection)).queued.length === 0) {
+      if ((await services.resender.previewReplay(endpoint.id, selection)).events.length === 0) {
         throw svixError(400, "generic_error", NOT_RESENT);
       }
       const extra = await audit(services, "webhook.redelivered", endpoint, key, { event_ids: [event.id] });
-      await services.deliveries.replay(endpoint.id, selection, extra);
+      await services.resender.replay(endpoint.id, selection, extra);
       return { body: {} };
     },
   }),

@@ -41,7 +41,7 @@ for (const [first, replay] of [[1_500, 200], [500, 1_700]] as const) {
       await w.advance(200);
       assert.equal(w.net.open, 1);
       const { queued } = await w.done(
-        w.first.system.deliveries.replay(endpoint.id, { event_ids: [event!.id] }),
+        w.first.system.resender.replay(endpoint.id, { event_ids: [event!.id] }),
       );
       assert.equal(queued, 1);
       await w.advance(5 * SECOND_MS);

@@ -95,7 +95,7 @@ Deno.test("J1: a job with more items than a slow endpoint's lane ever takes at o
     await w.append(tenant, 12);
     for (let i = 0; i < 6; i++) await w.advance(14_000); // a lane that has learnt to be slow
     w.net.received.length = 0;
-    await w.done(w.first.system.deliveries.replay(endpoint.id, { since: 0, until: w.now() + 1 }));
+    await w.done(w.first.system.resender.replay(endpoint.id, { since: 0, until: w.now() + 1 }));
     for (let i = 0; i < 10; i++) await w.advance(14_000);
     assert.deepEqual(await jobs(w), []);
     assert.equal(w.net.received.length, 12);

@@ -48,7 +48,7 @@ Deno.test("D1: a replay while the first attempt is under way leaves one row for 
         const [event] = await w.append(tenant);
         await w.advance(250);
         const queued = await w.done(
-          w.first.system.deliveries.replay(endpoint.id, { event_ids: [event!.id] }),
+          w.first.system.resender.replay(endpoint.id, { event_ids: [event!.id] }),
         );
         assert.equal(queued.queued, 1);
         await w.advance(5_000);
@@ -69,7 +69,7 @@ Deno.test("D1: a replay while a retry is pending takes its number, and the older
     const [event] = await w.append(tenant);
     await w.settle();
     assert.equal((await jobs(w)).length, 1);
-    await w.done(w.first.system.deliveries.replay(endpoint.id, { event_ids: [event!.id] }));
+    await w.done(w.first.system.resender.replay(endpoint.id, { event_ids: [event!.id] }));
     assert.deepEqual((await attempts(w, endpoint.id)).map((r) => [r.attempt, r.first_attempt]), [[1, 1], [
       2,
       2,
@@ -95,7 +95,7 @@ Deno.test("D1: a replay while a retry is under way discards the older run's resu
     const [event] = await w.append(tenant);
     await w.advance(34_000);
     assert.equal(w.net.open, 1);
-    await w.done(w.first.system.deliveries.replay(endpoint.id, { event_ids: [event!.id] }));
+    await w.done(w.first.system.resender.replay(endpoint.id, { event_ids: [event!.id] }));
     await w.advance(10_000);
     const rows = await attempts(w, endpoint.id);
     assert.deepEqual(rows.map((r) => [r.attempt, r.first_attempt, r.status]), [[1, 1, "failed"], [
@@ -149,7 +149,7 @@ Deno.test("O3: every attempt and every replay sends the same bytes, signed at it
     const [event] = await w.append(tenant, [{ data: readJson(`{ "price": 1.50, "name": "é", "1": 0 }`) }]);
     await w.advance(40_000);
     await w.advance(140_000);
-    await w.done(w.first.system.deliveries.replay(endpoint.id, { event_ids: [event!.id] }));
+    await w.done(w.first.system.resender.replay(endpoint.id, { event_ids: [event!.id] }));
     const sent = w.net.to(URL);
     assert.equal(sent.length, 4);
     assert.equal(new Set(sent.map((r) => r.body)).size, 1);

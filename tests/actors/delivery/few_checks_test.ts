@@ -83,7 +83,7 @@ Deno.test(
     const count = sized(12, 25), appended = await w.append(tenant, events(count));
     await w.advance(MINUTE_MS);
     const event_ids = appended.map(({ id }) => id);
-    const { queued } = await w.done(w.first.system.deliveries.replay(endpoint!.id, { event_ids }));
+    const { queued } = await w.done(w.first.system.resender.replay(endpoint!.id, { event_ids }));
     assert.equal(queued, count);
     await w.settle();
     assert.equal(w.net.to(url(0)).length, 2 * count);

@@ -77,7 +77,7 @@ Deno.test("fan-out: of a job that nobody claimed before, states are read only wh
     await w.advance(SECOND_MS);
     assert.deepEqual([read.has("replays"), read.has("pair"), w.net.received.length], [true, false, 5]);
     w.time.now += HANDOVER_AFTER_MS;
-    await w.done(w.first.system.deliveries.replay(endpoint.id, { event_ids: [event!.id] }));
+    await w.done(w.first.system.resender.replay(endpoint.id, { event_ids: [event!.id] }));
     await w.advance(MINUTE_MS);
     read.clear();
     await w.append(tenant, 5);
@@ -140,7 +140,7 @@ Deno.test("replay: a delivery that succeeded at once goes on as attempt 2, and b
     const [event] = await w.append(tenant);
     await w.settle();
     const { queued } = await w.done(
-      w.first.system.deliveries.replay(endpoint.id, { event_ids: [event!.id] }),
+      w.first.system.resender.replay(endpoint.id, { event_ids: [event!.id] }),
     );
     assert.equal(queued, 1);
     const rows = await attempts(w, endpoint.id);
@@ -153,7 +153,7 @@ for (const n of [1, 3]) { // a row of its own, or a block
     underReplay(n, async (w, endpoint, event, recordFirst) => {
       const other = await w.isolate();
       const replay = stopBefore(other, attemptKeys.deliveryState(endpoint, event.key));
-      const asked = other.system.deliveries.replay(endpoint, { event_ids: [event.id] });
+      const asked = other.system.resender.replay(endpoint, { event_ids: [event.id] });
       await replay.reached;
       await recordFirst();
       replay.goOn();
@@ -170,7 +170,7 @@ for (const n of [1, 3]) { // a row of its own, or a block
 
   Deno.test(`D1: a queued replay finds the delivery done when its first attempt is recorded meanwhile, one of ${n}`, () =>
     underReplay(n, async (w, endpoint, event, recordFirst) => {
-      await w.done(w.first.system.deliveries.replay(endpoint, { event_ids: [event.id] }));
+      await w.done(w.first.system.resender.replay(endpoint, { event_ids: [event.id] }));
       await recordFirst();
       await w.advance(20 * SECOND_MS);
       assert.deepEqual((await attemptsOf(w, endpoint, event)).map((row) => row.attempt), [1]);

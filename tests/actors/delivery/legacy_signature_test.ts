@@ -17,7 +17,7 @@ const stripe = {
 
 Deno.test("legacy signature: attempts, retries, replays and tests carry one of their own time", () =>
   world(async (w) => {
-    const tenant = await w.tenant(), { deliveries } = w.first.system;
+    const tenant = await w.tenant(), { deliveries, resender } = w.first.system;
     const { id } = await w.endpoint(tenant, URL, {
       legacy_signature: stripe,
     });
@@ -25,7 +25,7 @@ Deno.test("legacy signature: attempts, retries, replays and tests carry one of t
     w.net.at(URL, (_, nth) => nth === 1 ? 500 : 200);
     const [event] = await w.append(tenant);
     await w.advance(40_000);
-    await w.done(deliveries.replay(id, { event_ids: [event!.id] }));
+    await w.done(resender.replay(id, { event_ids: [event!.id] }));
     await w.advance(5_000);
     await w.done(deliveries.test(id));
     const requests = w.net.to(URL);

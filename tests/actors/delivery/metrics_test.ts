@@ -144,7 +144,7 @@ Deno.test("webhook_delivery_latency_ms: from the event to its first success, onc
     assert.ok(sums[retried]! > 27 * SECOND_MS, "the wait for the retry counts");
     assert.deepEqual([latency("count"), latency("sum")], [{ [inbound]: 1, [retried]: 1 }, sums]);
 
-    await w.done(w.first.system.deliveries.replay(id, { event_ids: [mail.id, order!.id] }));
+    await w.done(w.first.system.resender.replay(id, { event_ids: [mail.id, order!.id] }));
     const tested = w.first.system.deliveries.test(id);
     await w.advance(MINUTE_MS);
     await tested;

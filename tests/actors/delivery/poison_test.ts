@@ -72,7 +72,7 @@ Deno.test("a poisoned delivery leaves its job's other items, and is a dead lette
     await w.settle();
     assert.equal(w.net.received.length, 6);
     await w.first.system.flow.pump.stop();
-    await w.done(w.first.system.deliveries.replay(endpoint.id, { since: 0, until: w.now() + 1 }));
+    await w.done(w.first.system.resender.replay(endpoint.id, { since: 0, until: w.now() + 1 }));
     const mend = await poison(w, events[2]!.key);
     w.first.system.flow.pump.start();
     await w.settle();
@@ -101,7 +101,7 @@ Deno.test("a result that cannot be recorded holds up no other that ended with it
     const gate = Promise.withResolvers<number>();
     w.net.at(URL, gate.promise);
     for (const { id } of events) {
-      await w.done(w.first.system.deliveries.replay(endpoint.id, { event_ids: [id] }));
+      await w.done(w.first.system.resender.replay(endpoint.id, { event_ids: [id] }));
     }
     const key = attemptKeys.deliveryState(endpoint.id, events[1]!.key),
       { value } = await w.store.get<DeliveryState>(key);
@@ -128,7 +128,7 @@ Deno.test("a delivery is replayed up to its 500th attempt, so that its state fit
       (_, i) => i === 0 ? value!.ids[0]! : w.first.ids.next("delivery"),
     );
     await w.store.set(key, { ...value!, attempt: 499, ids });
-    const { replay } = w.first.system.deliveries;
+    const { resender } = w.first.system, replay = resender.replay.bind(resender);
     assert.equal((await w.done(replay(endpoint.id, { event_ids: [event!.id] }))).queued, 1);
     assert.equal((await w.done(replay(endpoint.id, { event_ids: [event!.id] }))).queued, 0);
     assert.equal((await attempts(w, endpoint.id)).at(-1)!.attempt, 500);

@@ -45,7 +45,7 @@ for (const [name, settings] of Object.entries({ plain: {}, ordered: ORDERED })) 
       await check(w);
       assert.deepEqual(await lowFlags(w), [true, undefined]);
       await deleteJobs(w);
-      await w.done(w.first.system.deliveries.replay(endpoint.id, { event_ids: ids }));
+      await w.done(w.first.system.resender.replay(endpoint.id, { event_ids: ids }));
       await w.advance(MINUTE_MS / 10);
       assert.deepEqual(await lowFlags(w), [true, undefined]);
     }));

@@ -51,7 +51,7 @@ Deno.test("replay: an event can be replayed again and again, each time as one mo
     await w.settle();
     for (let retry = 1; retry <= 3; retry++) {
       const { queued } = await w.done(
-        w.first.system.deliveries.replay(endpoint.id, { keys: [event!.key] }),
+        w.first.system.resender.replay(endpoint.id, { keys: [event!.key] }),
       );
       assert.equal(queued, 1);
       assert.equal(w.net.to(URL).length, 1 + retry, "each retry is a request");
@@ -70,7 +70,7 @@ Deno.test("replay: of events that share an id, only the chosen owner's is replay
     const [foreign] = await w.append(theirs, [{ event_id }], "a");
     await w.settle();
     const again = (event: Appended) =>
-      w.done(w.first.system.deliveries.replay(endpoint.id, { keys: [event.key] }));
+      w.done(w.first.system.resender.replay(endpoint.id, { keys: [event.key] }));
     assert.deepEqual(await again(ofA!), { queued: 1 });
     const made = async (event: Appended) => (await stateOf(w, endpoint.id, event.key))?.attempt ?? 0;
     assert.deepEqual([await made(ofA!), await made(ofB!), await made(foreign!)], [2, 1, 0]);
@@ -189,7 +189,7 @@ Deno.test("a deleted endpoint gets no more requests, and its jobs end", () =>
     w.net.at(OTHER, () => w.later(5_000, 500));
     await w.append(tenant, 5);
     await w.advance(3_000); // five retries are due later, five attempts are under way
-    await w.done(w.first.system.deliveries.replay(failing.id, { since: 0, until: w.now() }));
+    await w.done(w.first.system.resender.replay(failing.id, { since: 0, until: w.now() }));
     for (const { id } of [failing, slow]) await w.done(deleteEndpoint(w.first.system, id, null));
     await w.advance(10_000);
     const dialled = w.net.received.length;

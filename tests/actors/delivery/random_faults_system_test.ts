@@ -47,7 +47,7 @@ async function step(
   } else if (dice < 0.5) w.net.at(pick(urls), pick(answers(w, switches)));
   else if (dice < 0.58 && events.length > 0) {
     await ask(
-      some().system.deliveries.replay(endpoint.id, { event_ids: [pick(events).id, pick(events).id] }),
+      some().system.resender.replay(endpoint.id, { event_ids: [pick(events).id, pick(events).id] }),
     );
   } else if (dice < 0.64) {
     if (switches) await ask(updateEndpoint(some().system, endpoint.id, { enabled: w.unit() < 0.7 }, null));

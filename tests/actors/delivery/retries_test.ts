@@ -65,7 +65,7 @@ Deno.test("j4_retry_schedule: a replay starts the schedule anew, 13 attempts fro
     await w.settle();
     for (let k = 1; k < 13; k++) await toNext(w);
     assert.equal((await attempts(w, endpoint.id)).at(-1)!.status, "dead");
-    await w.done(w.first.system.deliveries.replay(endpoint.id, { event_ids: [event!.id] }));
+    await w.done(w.first.system.resender.replay(endpoint.id, { event_ids: [event!.id] }));
     await w.advance(1_000); // an endpoint that always fails gets a pause
     for (let k = 1; k < 13; k++) await toNext(w);
     const rows = await attempts(w, endpoint.id);

@@ -40,7 +40,7 @@ Deno.test("j15_partner_scope_filter: by fan-out and replay a partner sees its te
       { since: 0, until: w.now() + 1 },
       { event_ids: Object.values(all).flat().map((event) => event.id) },
     ];
-    const { replay } = w.first.system.deliveries;
+    const { resender } = w.first.system, replay = resender.replay.bind(resender);
     const counts = async (i: number) => [
       (await w.done(replay(rows[i]!.id, selections[0]!))).queued,
       (await w.done(replay(rows[i]!.id, selections[1]!))).queued,
@@ -63,7 +63,7 @@ Deno.test("j15_partner_scope_filter: that a partner's own endpoint was disabled 
     const replayed = async (partner: typeof p, name: string) => {
       const { id } = await w.endpoint(partner, url(name), { events: ["webhook.disabled"] });
       const window = { since: 0, until: w.now() + 1 };
-      return (await w.done(w.first.system.deliveries.replay(id, window))).queued;
+      return (await w.done(w.first.system.resender.replay(id, window))).queued;
     };
     assert.deepEqual([await replayed(p, "p"), await replayed(q, "q")], [1, 0]);
   }));
@@ -140,7 +140,7 @@ Deno.test("filters: an endpoint made while an event waits for its fan-out gets i
     w.first.system.flow.pump.start();
     await w.settle();
     assert.deepEqual([w.net.received.length, await jobs(w)], [0, []]);
-    await w.done(w.first.system.deliveries.replay(id, { event_ids: [event!.id] }));
+    await w.done(w.first.system.resender.replay(id, { event_ids: [event!.id] }));
     assert.equal(w.net.received.length, 1);
   }, { hotHandOff: false }));
 

@@ -304,7 +304,7 @@ Deno.test(
   withMailbox(async ({ w, endpoint, receive, erase, sent, ends }) => {
     await receive(3);
     await w.advance(MINUTE_MS);
-    const replay = () => w.first.system.deliveries.replay(endpoint.id, { since: 0, until: w.now() });
+    const replay = () => w.first.system.resender.replay(endpoint.id, { since: 0, until: w.now() });
     stopPump(w);
     assert.deepEqual(await w.done(replay()), { queued: 3 });
     await erase(w.first);

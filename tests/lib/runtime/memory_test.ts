@@ -1,6 +1,6 @@
 /** What follows the setting `memoryBytes`. */
 import assert from "node:assert/strict";
-import { receivable } from "../../../actors/delivery/resend/replay/replay.ts";
+import { sendable } from "../../../actors/delivery/resend/select/sendable.ts";
 import { MemoryBudget } from "../../../actors/delivery/scheduling/memory_budget.ts";
 import { MAX_BODY_BYTES, MAX_ENVELOPE_BYTES } from "../../../lib/limits.ts";
 import { capacityOf, fitted, MAX_PAYLOADS_PER_READ } from "../../../lib/memory.ts";
@@ -106,7 +106,7 @@ Deno.test(
     };
     const matcher = { verdict: async () => (readAtFirst ??= read, null) };
     const d = { ...SMALL, kv, matcher, now: w.now, windowOf: async () => Infinity };
-    const found = await receivable(target, (await events(w.store)).map(({ key }) => key), d as never);
+    const found = await sendable(target, (await events(w.store)).map(({ key }) => key), d as never);
     assert.deepEqual([found.length, readAtFirst], [sent.length, MAX_PAYLOADS_PER_READ]);
   }),
 );

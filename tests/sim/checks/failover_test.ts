@@ -191,12 +191,12 @@ function promoteAfterRead(world, isolate, family, promote) {
 
 Deno.test("D1: a replay queues nothing for a delivered event that a failover loses after its selection", () =>
   play(0, async ({ world, cart: { tenant }, post }) => {
-    const promote = world.stopReplication(), { deliveries } = world.isolates[1]!.system;
+    const promote = world.stopReplication(), { resender } = world.isolates[1]!.system;
     await post(0, "event", { tenant });
     promoteAfterRead(world, 1, FAMILY.attempt, promote);
     const endpoint = world.model.endpointAt(PROBE_HOST)!.now.id;
     await Promise.all([
-      deliveries.replay(endpoint, { keys: [...world.model.events.keys()] }),
+      resender.replay(endpoint, { keys: [...world.model.events.keys()] }),
       world.clock.run(20 * SECOND_MS),
     ]);
     assert.equal(world.model.states.size, 0);

@@ -52,7 +52,7 @@ Deno.test("D1: when the clock jumps between an event and its commit, a replay an
     };
     const [event] = await w.append(tenant);
     await w.settle();
-    await w.done(w.first.system.deliveries.replay(id, { event_ids: [event!.id] }));
+    await w.done(w.first.system.resender.replay(id, { event_ids: [event!.id] }));
     await w.settle();
     assert.deepEqual((await attempts(w, id)).map((row) => row.attempt), [1], "the replay's");
     gate.resolve(200);
@@ -100,7 +100,7 @@ Deno.test("D1: a second replay waits for a first attempt under way, too", () =>
     const [event] = await w.append(tenant);
     await w.advance(250);
     for (let i = 0; i < 2; i++) {
-      await w.done(w.first.system.deliveries.replay(endpoint.id, { event_ids: [event!.id] }));
+      await w.done(w.first.system.resender.replay(endpoint.id, { event_ids: [event!.id] }));
       await w.settle();
     }
     await w.advance(1_000);

@@ -1,5 +1,5 @@
 /**
- * Recoveries: whatever an endpoint has not received is delivered again, however much it is. `recovery_step.ts` is one step of it.
+ * A recovery is a resend that runs in the background, however many events it has. `step.ts` is one step of it.
  *
  *   start ─▶ running ─▶ done
  *            │  ▲  └──▶ stopped by itself: the endpoint fails again, or is disabled
@@ -10,9 +10,8 @@
  * was paused.
  */
 import { ApiError, invalidState, notFound } from "../../../../lib/errors.ts";
-import type { EndpointId, EventKey, Id } from "../../../../lib/ids.ts";
-import { MINUTE_MS, SECOND_MS } from "../../../../lib/limits.ts";
-import { takes } from "../../../../lib/events/match.ts";
+import type { EndpointId, Id } from "../../../../lib/ids.ts";
+import { MINUTE_MS } from "../../../../lib/limits.ts";
 import type { BackgroundRunner } from "../../../../lib/runtime/background/runner.ts";
 import type { Run, Task } from "../../../../lib/runtime/background/task.ts";
 import { change } from "../../../../lib/store/commit/change.ts";
@@ -24,12 +23,14 @@ import { orderOf } from "../../../../lib/store/orders.ts";
 import type { LogContext } from "../../model/log_context.ts";
 import type { Target } from "../../model/target.ts";
 import { withHold } from "../../order/holds.ts";
-import { begin, losses } from "./losses.ts";
-import { newRecovery, type RecoverySelection } from "./new_recovery.ts";
-import { counted, KEPT_MS, recoveryWrites, type Step, step } from "./recovery_step.ts";
-import { receivable, type ReplayDeps } from "../replay/replay.ts";
+import { KEPT_MS, MAX_RUNNING } from "../limits.ts";
+import { beginOf } from "../select/candidates.ts";
+import { countRuns } from "./next_runs.ts";
+import { newRecovery, type RecoveryRequest, recoveryWrites, withResults } from "./row.ts";
+import { type Outcome, step, type StepDeps } from "./step.ts";
+import { FIRST_LOOK_MS, LAST_LOOK_MS } from "./window.ts";
 
-export interface RecoveriesDeps extends ReplayDeps {
+export interface RecoveriesDeps extends StepDeps {
   background: BackgroundRunner;
   failed(what: string, error: unknown, about?: LogContext): void;
 }
@@ -50,16 +51,10 @@ export function changesOf({ state, pages }: RecoveryRow): RecoveryChange[] {
   );
 }
 
-/** How soon to look at what was queued: at first, and at the latest. */
-const FIRST_LOOK_MS = 25, LAST_LOOK_MS = 2 * SECOND_MS;
 /** If nothing has happened for so long, the sweep looks again. */
 const PATIENCE_MS = MINUTE_MS;
-/** Events read at once to learn their types. */
-const PAGE = 500;
 /** Shown of an endpoint. */
 const MAX_SHOWN = 100;
-/** Running at once at an endpoint. Each looks for events of its own, and all of them for the same ones. */
-const MAX_RUNNING = 10;
 
 type Ref = Pick<RecoveryRow, "endpoint" | "id">;
 type TaskKey = `${EndpointId} ${Id<"recovery">}`;
@@ -67,6 +62,14 @@ type TaskKey = `${EndpointId} ${Id<"recovery">}`;
 function refOf(key: TaskKey): Ref {
   const [endpoint, id] = key.split(" ");
   return { endpoint, id } as Ref;
+}
+
+/** The endpoint as it is now. @throws ApiError 404 */
+export async function targetOf(endpoint: EndpointId, { directory }: StepDeps): Promise<Target> {
+  await directory.refresh();
+  const target = await directory.endpoint(endpoint);
+  if (target === null || target.row.deleted_at !== null) throw notFound("webhook");
+  return target;
 }
 
 export class Recoveries {
@@ -78,15 +81,24 @@ export class Recoveries {
     });
   }
 
-  /** `extra` rows (audit) ride with its own. @throws ApiError 404; 409 for a disabled endpoint, or with too many others. */
-  async start(endpoint: EndpointId, selection: RecoverySelection, extra: Write[] = []): Promise<RecoveryRow> {
-    const target = await this.#target(endpoint);
+  /**
+   * @param extra audit rows, which join its commit
+   * @param count its events, if the caller has counted them
+   * @throws ApiError 404; 409 for a disabled endpoint, or with too many others
+   */
+  async start(
+    endpoint: EndpointId,
+    request: RecoveryRequest,
+    extra: Write[] = [],
+    count?: number,
+  ): Promise<RecoveryRow> {
+    const target = await targetOf(endpoint, this.d);
     if (!target.row.enabled) {
       throw invalidState("Cannot deliver what it missed: the endpoint is disabled.", "Enable it first.");
     }
     await this.#demandRoom(endpoint);
-    const row = newRecovery(this.d, endpoint, selection);
-    row.count = await this.#count(target, row);
+    const row = newRecovery(this.d, endpoint, request);
+    row.count = count ?? await this.#count(target, row);
     await change(
       this.d.committer,
       row.id,
@@ -98,9 +110,9 @@ export class Recoveries {
   }
 
   /** How many events it would deliver now. Changes nothing. Also for a disabled endpoint. @throws ApiError 404 */
-  async preview(endpoint: EndpointId, selection: RecoverySelection): Promise<{ count: number }> {
-    const target = await this.#target(endpoint);
-    return { count: await this.#count(target, newRecovery(this.d, endpoint, selection)) };
+  async preview(endpoint: EndpointId, request: RecoveryRequest): Promise<{ count: number }> {
+    const target = await targetOf(endpoint, this.d);
+    return { count: await this.#count(target, newRecovery(this.d, endpoint, request)) };
   }
 
   /** @throws ApiError 404; 409 when its state does not allow it. */
@@ -110,7 +122,7 @@ export class Recoveries {
     what: RecoveryChange,
     extra: Write[] = [],
   ): Promise<RecoveryRow> {
-    const target = await this.#target(endpoint), { from, to } = CHANGES[what];
+    const target = await targetOf(endpoint, this.d), { from, to } = CHANGES[what];
     const row = await change(this.d.committer, id, async () => {
       const { key, value: old, versionstamp } = await this.d.kv.get(recoveryKeys.recovery(endpoint, id));
       if (old === null) throw notFound("recovery");
@@ -124,11 +136,11 @@ export class Recoveries {
           "Pause the endpoint, or cancel what waits for it.",
         );
       }
-      const row: RecoveryRow = { ...await counted(old, this.d), state: to, updated_at: this.d.now() };
+      const row: RecoveryRow = { ...await withResults(old, this.d.kv), state: to, updated_at: this.d.now() };
       if (to === "running") {
         await this.#demandRoom(endpoint);
         // From the start: what it had queued may have been missed again.
-        Object.assign(row, { stopped_by: null, failures: 0, from: begin(old) });
+        Object.assign(row, { stopped_by: null, failures: 0, from: beginOf(old) });
         row.count = old.queued + old.gone + await this.#count(target, row);
       }
       return {
@@ -202,17 +214,18 @@ export class Recoveries {
   }
 
   async #steps(run: Run, ref: Ref): Promise<void> {
-    let came = "moved" as Step;
-    for (let lookMs = FIRST_LOOK_MS, waited = 0; !run.checkpoint() && waited < PATIENCE_MS;) {
-      came = await (came === "outrun" ? this.d.betweenRecords(() => step(ref, this.d)) : step(ref, this.d));
-      if (came === "over") return;
-      if (came !== "waits") {
-        lookMs = FIRST_LOOK_MS, waited = 0;
+    let outcome: Outcome = "moved", lookMs = FIRST_LOOK_MS, waitedMs = 0;
+    while (outcome !== "over" && !run.checkpoint() && waitedMs < PATIENCE_MS) {
+      outcome = await step(ref, outcome === "conflict", this.d);
+      if (outcome === "waits") {
+        await run.sleep(lookMs);
+        waitedMs += lookMs;
+        lookMs = Math.min(2 * lookMs, LAST_LOOK_MS);
         continue;
       }
-      await run.sleep(lookMs);
-      waited += lookMs;
-      lookMs = Math.min(2 * lookMs, LAST_LOOK_MS);
+      waitedMs = 0;
+      lookMs = typeof outcome === "number" ? Math.max(FIRST_LOOK_MS, Math.round(outcome / 2)) : FIRST_LOOK_MS;
+      if (typeof outcome === "number") await run.sleep(outcome);
     }
   }
 
@@ -226,28 +239,9 @@ export class Recoveries {
     );
   }
 
-  async #target(endpoint: EndpointId): Promise<Target> {
-    await this.d.directory.refresh();
-    const target = await this.d.directory.endpoint(endpoint);
-    if (target === null || target.row.deleted_at !== null) throw notFound("webhook");
-    return target;
-  }
-
-  /** What is lost, row by row, so that others have their turn in between. Events are read only where their type matters. */
+  /** The events that are still to be queued. Delivered ones may be too many to count again. */
   async #count(target: Target, row: RecoveryRow): Promise<number> {
-    const { types, stored } = row;
-    if (stored) return Math.max(0, stored.count - row.queued - row.gone);
-    let count = 0, page: EventKey[] = [];
-    const add = async () => {
-      const events = await receivable(target, page, this.d);
-      count += events.filter(({ type }) => takes(types!, type)).length;
-      page = [];
-    };
-    for await (const { event } of losses(this.d.kv, target.row.id, row)) {
-      if (types === null) count++;
-      else if (page.push(event) === PAGE) await add();
-    }
-    if (page.length > 0) await add();
-    return count;
+    if (row.stored) return Math.max(0, row.stored.count - row.queued - row.gone);
+    return await countRuns(target, row, this.d);
   }
 }

@@ -3,12 +3,11 @@
  * a recovery and holds its lines, so no new event overtakes the missed ones (Q1).
  */
 import { MINUTE_MS, SECOND_MS } from "../../../../lib/limits.ts";
-import type { Kv, Write } from "../../../../lib/store/kv.ts";
+import type { Write } from "../../../../lib/store/kv.ts";
 import { orderOf } from "../../../../lib/store/orders.ts";
 import type { EndpointRow } from "../../../../lib/store/rows/endpoints.ts";
-import { losses } from "./losses.ts";
-import { newRecovery, type NewRecoveryDeps } from "./new_recovery.ts";
-import { KEPT_MS, recoveryWrites } from "./recovery_step.ts";
+import { KEPT_MS } from "../limits.ts";
+import { newRecovery, type NewRecoveryDeps, recoveryWrites } from "./row.ts";
 
 /** A fan-out that still saw the endpoint disabled has recorded its result after this time. */
 export const RESUME_AFTER_MS = SECOND_MS;
@@ -23,11 +22,11 @@ export const resumesWhenEnabled = (row: EndpointRow): boolean =>
   wasDisabledByService(row) && orderOf(row) !== null;
 
 /** @returns the changed row with the hold, and the recovery's rows. They are unchanged and empty if nothing resumes. */
-export async function withResume(
-  d: NewRecoveryDeps & { kv: Kv },
+export function withResume(
+  d: NewRecoveryDeps,
   old: EndpointRow,
   changed: EndpointRow,
-): Promise<{ row: EndpointRow; writes: Write[] }> {
+): { row: EndpointRow; writes: Write[] } {
   if (changed.disabled_reason === old.disabled_reason || !wasDisabledByService(old)) {
     return { row: changed, writes: [] };
   }
@@ -42,7 +41,6 @@ export async function withResume(
     resend: true,
   });
   recovery.pages = { written: 0, read: 0 };
-  for await (const _ of losses(d.kv, row.id, recovery)) recovery.count++;
   const holds = { ...row.holds, [recovery.id]: d.now() + KEPT_MS };
   return { row: { ...row, holds }, writes: recoveryWrites(recovery) };
 }

@@ -3,11 +3,11 @@ import type { EndpointId, EventKey } from "../../../../lib/ids.ts";
 import { DeadLetters } from "../../../../lib/store/jobs/pending_jobs.ts";
 import type { DeadLetter, DeliverItem } from "../../../../lib/store/rows/jobs.ts";
 import { redrive } from "./redrive.ts";
-import type { ReplayDeps } from "../replay/replay.ts";
-import { type ResendSelection, takesTime, takesType } from "../selection.ts";
+import type { QueueDeps } from "../queue/new_runs.ts";
+import { type Selection, takesTime, takesType } from "../select/selection.ts";
 
 /** The endpoint's dead letters, and those of Fanout jobs. One that is written meanwhile is left out. */
-async function* lettersOf(endpoint: EndpointId, d: ReplayDeps): AsyncGenerator<DeadLetter> {
+async function* lettersOf(endpoint: EndpointId, d: QueueDeps): AsyncGenerator<DeadLetter> {
   const began = d.now();
   for await (const value of new DeadLetters(d.kv, Infinity)) {
     if (value.damage !== undefined) continue;
@@ -16,7 +16,7 @@ async function* lettersOf(endpoint: EndpointId, d: ReplayDeps): AsyncGenerator<D
   }
 }
 
-export async function deadLetteredEvents(endpoint: EndpointId, d: ReplayDeps): Promise<Set<EventKey>> {
+export async function deadLetteredEvents(endpoint: EndpointId, d: QueueDeps): Promise<Set<EventKey>> {
   const events = await Array.fromAsync(
     lettersOf(endpoint, d),
     ({ job }) => job.kind === "fanout" ? job.events : job.items.map(({ event }) => event),
@@ -27,13 +27,14 @@ export async function deadLetteredEvents(endpoint: EndpointId, d: ReplayDeps): P
 /** Puts back the selected deliveries. A Fanout job also serves other endpoints, so it is left to the operator. */
 export async function redriveSelected(
   endpoint: EndpointId,
-  selection: ResendSelection,
-  d: ReplayDeps,
+  selection: Selection,
+  d: QueueDeps,
 ): Promise<void> {
-  const { status } = selection;
-  if (status !== "all" && status !== "undelivered" && status !== "retrying") return;
+  const { standings } = selection;
+  if (!standings.includes("pending") && !standings.includes("failing")) return;
   const selects = ({ attempt, event, type }: DeliverItem): boolean =>
-    (status !== "retrying" || attempt > 1) && takesTime(selection, event) && takesType(selection, type);
+    standings.includes(attempt > 1 ? "failing" : "pending") && takesTime(selection, event) &&
+    takesType(selection, type);
   for await (const { id, job } of lettersOf(endpoint, d)) {
     if (job.kind === "deliver" && job.items.some(selects)) await redrive(id, d, [], selects);
   }

@@ -3,7 +3,7 @@ import type { Id } from "../../../../lib/ids.ts";
 import { type Kv, setRow, type Write } from "../../../../lib/store/kv.ts";
 import { type Listing, listRows } from "../../../../lib/store/listing.ts";
 import { type DeadLetter, type DeliverItem, jobKeys } from "../../../../lib/store/rows/jobs.ts";
-import type { ReplayDeps } from "../replay/replay.ts";
+import type { QueueDeps } from "../queue/new_runs.ts";
 import { requireRestored } from "./damaged_rows.ts";
 
 /**
@@ -13,7 +13,7 @@ import { requireRestored } from "./damaged_rows.ts";
  */
 export async function redrive(
   id: Id<"deadLetter">,
-  d: ReplayDeps,
+  d: QueueDeps,
   extra: Write[] = [],
   selects: (item: DeliverItem) => boolean = () => true,
 ): Promise<DeadLetter | null> {

@@ -53,7 +53,7 @@ export async function ordered(
       await w.done(system.sweep());
     },
     replay: (...names: string[]) =>
-      w.done(system.deliveries.replay(id, { keys: names.map((name) => events.get(name)!.key) })),
+      w.done(system.resender.replay(id, { keys: names.map((name) => events.get(name)!.key) })),
     skip: async (name: string) =>
       await w.done(system.deliveries.skip(await endpointRow(w, id), await stored(name))),
     trace: async (name: string) => (await system.deliveries.trace(await stored(name), () => true))[0]!,

@@ -44,9 +44,9 @@ for (const [name, settings] of Object.entries({ plain: {}, ordered: ORDERED })) 
 
   Deno.test(`repair, ${name}: a lost replay is sent, although the event had arrived before`, () =>
     scene(settings, async ({ w, tenant, endpoint, received }) => {
-      const { id } = (await w.done(w.append(tenant)))[0]!, { flow, deliveries } = w.first.system;
+      const { id } = (await w.done(w.append(tenant)))[0]!, { flow, resender } = w.first.system;
       await flow.pump.stop();
-      await w.done(deliveries.replay(endpoint.id, { event_ids: [id] }));
+      await w.done(resender.replay(endpoint.id, { event_ids: [id] }));
       await deleteJobs(w);
       flow.pump.start();
       await check(w);

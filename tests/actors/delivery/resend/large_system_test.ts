@@ -1,12 +1,12 @@
 /** A resend of more stored events than one replay takes. A low `count_limit` makes a few events take the same way. */
 import assert from "node:assert/strict";
-import { MAX_REPLAY_EVENTS } from "../../../../actors/delivery/resend/replay/replay.ts";
+import { MAX_QUEUED_EVENTS } from "../../../../actors/delivery/resend/limits.ts";
 import { world } from "../../../support/world.ts";
 import { PAST_RETRY_MS, sameEvents, stage } from "./support.ts";
 
 Deno.test("resend: `all` has no size limit", () =>
   world(async (w) => {
-    const e = await stage(w), events = await e.send(MAX_REPLAY_EVENTS + 1, 200);
+    const e = await stage(w), events = await e.send(MAX_QUEUED_EVENTS + 1, 200);
     e.fix();
     const { count, exact } = await e.resend({ status: "all" });
     assert.deepEqual([count, exact], [events.length, true]);

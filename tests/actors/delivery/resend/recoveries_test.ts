@@ -243,11 +243,11 @@ Deno.test("a delivery that is replayed while its retry waits counts once in the 
     const [event] = await w.append(tenant);
     assert.equal(await waiting(), 1);
     for (let i = 0; i < 2; i++) {
-      await w.done(w.first.system.deliveries.replay(endpoint.id, { event_ids: [event!.id] }));
+      await w.done(w.first.system.resender.replay(endpoint.id, { event_ids: [event!.id] }));
       assert.equal(await waiting(), 1);
     }
     w.net.at(URL, 200);
-    await w.done(w.first.system.deliveries.replay(endpoint.id, { event_ids: [event!.id] }));
+    await w.done(w.first.system.resender.replay(endpoint.id, { event_ids: [event!.id] }));
     assert.equal(await waiting(), 0);
     await w.advance(MINUTE_MS);
     assert.deepEqual(await Array.fromAsync(w.store.list({ prefix: recoveryKeys.allSuperseded() })), []);
@@ -257,7 +257,7 @@ Deno.test("a replay of an event that was missed takes it off the backlog", () =>
   world(async (w) => {
     const tenant = await w.tenant(), endpoint = await w.endpoint(tenant, URL);
     const [event] = await miss(w, tenant, endpoint.id, 1);
-    await w.done(w.first.system.deliveries.replay(endpoint.id, { event_ids: [event!.id] }));
+    await w.done(w.first.system.resender.replay(endpoint.id, { event_ids: [event!.id] }));
     assert.deepEqual(await Array.fromAsync(w.store.list({ prefix: recoveryKeys.allMissed() })), []);
   }));
 

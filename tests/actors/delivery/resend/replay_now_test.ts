@@ -18,10 +18,10 @@ Deno.test("replay: an event of a moment ago that was never tried goes out at onc
     await edit(true);
     w.time.now += 100;
     const { queued } = await w.done(
-      w.first.system.deliveries.replay(endpoint.id, { event_ids: [event!.id] }),
+      w.first.system.resender.replay(endpoint.id, { event_ids: [event!.id] }),
     );
     assert.deepEqual([queued, w.net.received.length], [1, 1]);
-    const again = await w.done(w.first.system.deliveries.replay(endpoint.id, { event_ids: [event!.id] }));
+    const again = await w.done(w.first.system.resender.replay(endpoint.id, { event_ids: [event!.id] }));
     assert.deepEqual([again.queued, w.net.received.length], [1, 2]);
     assert.deepEqual((await attempts(w, endpoint.id)).map((row) => row.attempt), [1, 2]);
     assert.deepEqual(await jobs(w), []);
@@ -33,7 +33,7 @@ Deno.test("replay: one whose first attempt is under way waits for it", () =>
     w.net.at(URL, (_, nth) => nth === 1 ? w.later(1_000, 200) : 200);
     const [event] = await w.append(tenant);
     await w.advance(100);
-    await w.done(w.first.system.deliveries.replay(endpoint.id, { event_ids: [event!.id] }));
+    await w.done(w.first.system.resender.replay(endpoint.id, { event_ids: [event!.id] }));
     assert.equal(w.net.received.length, 1);
     await w.advance(20_000);
     const rows = await attempts(w, endpoint.id);
@@ -52,7 +52,7 @@ Deno.test("D1: a replay keeps off the first attempt of a webhook.disabled, howev
     await w.advance(14_600);
     const told = w.net.to(OPS).filter(({ body }) => body.includes("webhook.disabled"));
     assert.equal(told.length, 1, "its first attempt is under way");
-    await w.done(w.first.system.deliveries.replay(ops.id, { event_ids: [told[0]!.id as EventId] }));
+    await w.done(w.first.system.resender.replay(ops.id, { event_ids: [told[0]!.id as EventId] }));
     await w.advance(30_000);
     const rows = (await attempts(w, ops.id)).filter(({ event_type }) => event_type === "webhook.disabled");
     assert.deepEqual(rows.map(({ attempt }) => attempt), [1], "the replay finds it done");

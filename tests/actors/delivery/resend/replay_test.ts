@@ -11,6 +11,8 @@ import { fullSizeTest } from "../../../support/sizes.ts";
 
 const URL = "https://hooks.example.com/in";
 
+const replayOf = ({ first: { system: { resender } } }: World) => resender.replay.bind(resender);
+
 async function erase(w: World, event: EventKey): Promise<void> {
   await changeEvent(w.store, event, { body: null });
 }
@@ -25,7 +27,7 @@ Deno.test("replay_by_ids_and_window: by ids and by a half-open window, from befo
     const [c] = await w.append(tenant);
     w.time.now += 1_000;
     const endpoint = await w.endpoint(tenant, URL);
-    const { replay } = w.first.system.deliveries;
+    const replay = replayOf(w);
     const sent = async (selection: Parameters<typeof replay>[1]) => {
       w.net.received.length = 0;
       const { queued } = await w.done(replay(endpoint.id, selection));
@@ -43,7 +45,7 @@ Deno.test("replay_by_ids_and_window: by ids and by a half-open window, from befo
 Deno.test("replay_by_ids_and_window: by state of the delivery", () =>
   world(async (w) => {
     const tenant = await w.tenant(), endpoint = await w.endpoint(tenant, URL);
-    const { replay } = w.first.system.deliveries;
+    const replay = replayOf(w);
     const [good] = await w.append(tenant);
     await w.settle();
     w.net.at(URL, 500);
@@ -80,7 +82,7 @@ Deno.test("replay_by_ids_and_window: by state of the delivery", () =>
 Deno.test("replay_by_ids_and_window: by state: what is dead stays so until it succeeds", () =>
   world(async (w) => {
     const tenant = await w.tenant(), endpoint = await w.endpoint(tenant, URL);
-    const { replay } = w.first.system.deliveries;
+    const replay = replayOf(w);
     w.net.at(URL, 500);
     await w.append(tenant);
     await w.settle();
@@ -101,7 +103,7 @@ Deno.test("replay_by_ids_and_window: R1: the window counts from occurred_at, or 
       const endpoint = await w.endpoint(tenant, URL);
       const [event] = await w.append(tenant);
       await w.settle();
-      const { replay } = w.first.system.deliveries;
+      const replay = replayOf(w);
       const queued = async () => [
         (await w.done(replay(endpoint.id, { event_ids: [event!.id] }))).queued,
         (await w.done(replay(endpoint.id, { since: 0, until: w.now() }))).queued,
@@ -124,7 +126,7 @@ Deno.test("replay_by_ids_and_window: R1: events of no tenant can be replayed for
     await w.settle();
     const [told] = w.net.to(URL);
     assert.equal(JSON.parse(told!.body).tenant_id, null);
-    const { replay } = w.first.system.deliveries;
+    const replay = replayOf(w);
     const queued = async () => (await w.done(replay(endpoint.id, { event_ids: [told!.id] }))).queued;
     await w.jump(30 * DAY_MS - HOUR_MS);
     assert.equal(await queued(), 1);
@@ -140,7 +142,7 @@ fullSizeTest(
       const [gone, ...rest] = [...await w.append(tenant, 200), ...await w.append(tenant, 200)];
       w.time.now += 10;
       const endpoint = await w.endpoint(tenant, URL);
-      const { replay } = w.first.system.deliveries;
+      const replay = replayOf(w);
       await erase(w, gone!.key);
       assert.equal((await w.done(replay(endpoint.id, { event_ids: [gone!.id, rest[0]!.id] }))).queued, 1);
       assert.equal((await w.done(replay(endpoint.id, { since: 0, until: w.now() }))).queued, 399);
@@ -168,7 +170,7 @@ Deno.test("replay: an id two owners use replays each owner's event within the sc
     }
     w.time.now += 10;
     const endpoint = await w.endpoint(mine, URL);
-    const { queued } = await w.done(w.first.system.deliveries.replay(endpoint.id, { event_ids: [event_id] }));
+    const { queued } = await w.done(w.first.system.resender.replay(endpoint.id, { event_ids: [event_id] }));
     assert.equal(queued, 2);
     assert.deepEqual(w.net.received.map((r) => r.id).sort(), ids.slice(0, 2).sort());
   }));
@@ -197,7 +199,7 @@ Deno.test("webhook.test: one attempt within the request, also on a disabled endp
     await w.endpoint(tenant, "https://other.example.com/in");
     await w.endpoint(null, "https://platform.example.com/in");
     await w.done(updateEndpoint(w.first.system, endpoint.id, { enabled: false }, null));
-    const { test, replay } = w.first.system.deliveries;
+    const { test } = w.first.system.deliveries, replay = replayOf(w);
     const { row } = await w.done(test(endpoint.id));
     assert.deepEqual([row.status, row.attempt, row.event_type], ["succeeded", 1, "webhook.test"]);
     assert.equal(row.next_attempt_at, null);

@@ -151,7 +151,7 @@ Deno.test("retention: a first success without a state row leaves like any delive
     const { id } = await w.endpoint(tenant, URL);
     const made = await w.append(tenant, 60);
     await w.settle();
-    await w.done(w.first.system.deliveries.replay(id, { event_ids: [made[7]!.id] }));
+    await w.done(w.first.system.resender.replay(id, { event_ids: [made[7]!.id] }));
     await w.jump(2 * DAY_MS + HOUR_MS);
     const [kept] = await w.append(tenant);
     await sweep(w);
@@ -175,7 +175,7 @@ for (const n of [1, 3]) { // a row of its own, or a block
       await w.settle();
       w.net.at(URL, 500);
       await w.jump(DAY_MS - HOUR_MS);
-      await w.done(w.first.system.deliveries.replay(id, { event_ids: [event!.id] }));
+      await w.done(w.first.system.resender.replay(id, { event_ids: [event!.id] }));
       for (let i = 0; i < 3; i++) await w.jump(10 * HOUR_MS);
       await sweep(w);
       const open = await stateOf(w, id, event!.key);

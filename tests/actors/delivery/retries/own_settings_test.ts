@@ -82,7 +82,7 @@ Deno.test("J3: an attempt with a long timeout does not begin on a claim that it 
     const appended = await w.append(tenant, 3);
     await w.advance(1_000);
     await w.done(
-      w.first.system.deliveries.replay(id, { event_ids: appended.slice(0, 2).map(({ id }) => id) }),
+      w.first.system.resender.replay(id, { event_ids: appended.slice(0, 2).map(({ id }) => id) }),
     );
     await w.advance(31_000); // the first replay has ended, and the second has begun
     assert.deepEqual([w.net.received.length, w.net.open], [5, 1]);

@@ -35,7 +35,7 @@ Deno.test("T1: what a disabled endpoint would have received is missed, since the
     await change(w, id, { enabled: true });
     assert.equal((await backlog(w, id)).missed, 5, "enabling alone sends nothing");
     const window = { since: since - 1, until: w.now() + 1 };
-    await w.done(w.first.system.deliveries.replay(id, window));
+    await w.done(w.first.system.resender.replay(id, window));
     await w.settle();
     assert.equal(w.net.to(URL).length, 5);
     assert.deepEqual(await backlog(w, id), NOTHING);
@@ -117,7 +117,7 @@ Deno.test("cancel: what waits ends dead as cancelled, as chosen by type and time
     const later = w.now();
     await w.append(tenant, 3);
     await w.settle();
-    const { deliveries } = w.first.system;
+    const { deliveries, resender } = w.first.system;
     assert.deepEqual(await w.done(deliveries.previewCancel(id, {})), { count: 5, under_way: 0 });
     assert.equal((await w.done(deliveries.previewCancel(id, { types: ["no.such"] }))).count, 0);
     assert.equal((await w.done(deliveries.previewCancel(id, { types: ["order.*"] }))).count, 5);
@@ -128,7 +128,7 @@ Deno.test("cancel: what waits ends dead as cancelled, as chosen by type and time
     assert.equal((await backlog(w, id)).waiting, 2);
     w.net.at(URL, 200);
     const window = { since: later, until: w.now() + 1, status: "dead" } as const;
-    assert.deepEqual(await w.done(deliveries.replay(id, window)), { queued: 3 });
+    assert.deepEqual(await w.done(resender.replay(id, window)), { queued: 3 });
     await w.settle();
     assert.equal((await attempts(w, id)).filter((row) => row.status === "succeeded").length, 3);
   }));

@@ -94,7 +94,7 @@ fullSizeTest(
       assert.equal(w.net.to(BUSY).length, 1_000);
       w.net.at(BUSY, 404);
       const window = { since: 0, until: w.now() + 1 };
-      const { queued } = await w.done(w.first.system.deliveries.replay(endpoint.id, window));
+      const { queued } = await w.done(w.first.system.resender.replay(endpoint.id, window));
       assert.equal(queued, 1_000);
       await w.advance(10 * SECOND_MS);
       const sent = w.net.to(BUSY).length - 1_000;

@@ -83,7 +83,7 @@ Deno.test("Q1, Retry-After: ordered streams and replays wait, and a test goes ou
   world(async (w) => {
     const { tenant, id, until } = await throttled(w, 30, 2, { ordering: "owner" });
     const others = await w.append(tenant, 3, "other");
-    await w.done(w.first.system.deliveries.replay(id, { event_ids: [others[0]!.id, others[1]!.id] }));
+    await w.done(w.first.system.resender.replay(id, { event_ids: [others[0]!.id, others[1]!.id] }));
     const { row } = await w.done(w.first.system.deliveries.test(id));
     await w.advance(50 * SECOND_MS);
     const [, test, ...rest] = w.net.received;

@@ -41,7 +41,7 @@ Deno.test("usage: instances add up, and retries and resends add neither a delive
     w.net.at(URL, () => 204);
     await w.done(system.catchUps.retryNow(id));
     await w.advance(2_000);
-    await w.done(system.deliveries.replay(id, { event_ids: [first.id] }));
+    await w.done(system.resender.replay(id, { event_ids: [first.id] }));
     assert.deepEqual(await counts(w, partner), [8, 8, 8]);
     assert.deepEqual(await counts(w, "platform"), [8, 16, 16]);
     assert.equal(await latencies(w), 8 + 2);
@@ -49,7 +49,7 @@ Deno.test("usage: instances add up, and retries and resends add neither a delive
 
     const added = await w.endpoint(tenant, `${OTHER}/added`);
     w.net.at(added.url, () => 500);
-    await w.done(system.deliveries.replay(added.id, { event_ids: [first.id] }));
+    await w.done(system.resender.replay(added.id, { event_ids: [first.id] }));
     assert.deepEqual(await counts(w, tenant.id), [8, 9, 8]);
   }));
 
