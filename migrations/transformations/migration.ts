@@ -8,6 +8,7 @@ import type { KvKey } from "../../lib/store/key.ts";
 import { setRow } from "../../lib/store/kv.ts";
 import { transformationKeys, type TransformationRow } from "../../lib/store/rows/transformations.ts";
 import type { Migration } from "../runner.ts";
+import { rewriteTransformation } from "./rewrite.ts";
 
 /** A row may have 40 KB. */
 export const ROWS_PER_STEP = 50;
@@ -24,8 +25,6 @@ export const rewriteTransformations: Migration<{ start: KvKey | null }> = {
     const rows = await Array.fromAsync(kv.list<TransformationRow>(selector, { limit: ROWS_PER_STEP + 1 }));
     const page = rows.slice(0, ROWS_PER_STEP);
     for (const { key } of page.filter(({ value }) => isOld(value))) {
-      // Few stores need the parser that this loads.
-      const { rewriteTransformation } = await import("./rewrite.ts");
       await change(committer, "transformations", async () => {
         const { value, versionstamp } = await kv.get(key);
         if (!isOld(value)) return { unit: null, result: undefined };

@@ -14,6 +14,9 @@ const MODULES = [
   `export { run as default, run }; const run = (e) => ${RESULT} // end`,
   `function event(e) { return ${RESULT} }\r\nexport { event as "default" }\r\n`,
   `#!/usr/bin/env node\nconst originalTransform = await 1, JSON = 2, Map = 3, Object = 4; export default (e) => ${RESULT}`,
+  `const quote = /[\`"']/, url = "a//b", help = \`\nexport default \${1}\`;export default(e)=>${RESULT}`,
+  `// run as default, or\nexport default async function(e) { return ${RESULT} }\n(() => {})()`,
+  `const functional = (e) => ${RESULT}\nexport default functional`,
   `export default (e) => ({ then: (done) => done(${RESULT}) })`,
 ];
 
