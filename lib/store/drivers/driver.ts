@@ -37,6 +37,14 @@ export interface Abilities {
 }
 
 /** What a driver needs of its surroundings. */
+/** How far a migration has come. */
+export interface Progress {
+  name: string;
+  /** How many rows it has read. */
+  rows: number;
+  isDone: boolean;
+}
+
 export interface StorePorts {
   timers: Timers;
   /** Unix ms. */
@@ -49,6 +57,8 @@ export interface StorePorts {
   random: Pick<Random, "bytes">;
   /** Where it came from a file: the URL of a PostgreSQL store, or the token that the driver `needs`. */
   credential?: Credential<string> | undefined;
+  /** Called after each step while the driver migrates its tables. What it throws ends the opening. */
+  migrating?: ((progress: Progress) => void) | undefined;
 }
 
 /** A store that was opened, with what only the store itself can tell. */

@@ -16,7 +16,6 @@ import { Pool } from "./pool.ts";
 import type { EndOfTurn } from "./read_batcher.ts";
 import { Reservations } from "./reservations.ts";
 import { Layout } from "./schema/layout.ts";
-import { startQueueMover } from "./schema/queue_mover.ts";
 import { ServerClock } from "./clock.ts";
 import { Session } from "./session.ts";
 import { prepare } from "./statements.ts";
@@ -52,7 +51,7 @@ export const postgresDriver = (sockets: Sockets, endOfTurn: EndOfTurn): StoreDri
   async open(url, ports) {
     const database = await connect(url, ports, sockets, endOfTurn),
       { kv, answers } = overNetwork(database, ports, true);
-    const { time, readers, writers, bells } = database.d, pools = { read: readers, write: writers };
+    const { time, readers, writers, bells, obstacle } = database.d, pools = { read: readers, write: writers };
     const sessions = [...readers.sessions, ...writers.sessions, bells.session];
     return {
       kv,
@@ -62,9 +61,9 @@ export const postgresDriver = (sockets: Sockets, endOfTurn: EndOfTurn): StoreDri
       time,
       expireBy({ now, horizon }) {
         database.d.now = now;
-        database.d.expiry = startExpiry(writers, database.d.layout, { ...ports, horizon });
+        database.d.expiry = startExpiry(writers, { ...ports, horizon });
       },
-      upgradeObstacle: () => database.d.layout.obstacle,
+      upgradeObstacle: () => obstacle,
       oldestTransactions: () => oldestTransactions(readers),
     };
   },
@@ -95,21 +94,31 @@ async function connect(
     connection.ended.then(() => connections.delete(connection));
     return connection;
   };
-  const { migrate } = await import("./schema/migrate.ts"); // A service on another store does not load its SQL.
-  const layout = new Layout();
-  const migrateSchema = async (): Promise<void> => {
+  // A service on another store does not load the SQL.
+  const { migrate } = await import("./schema/migrate.ts"),
+    { moveQueue } = await import("./schema/move_queue.ts");
+  const migrateSchema = async (): Promise<string | null> => {
     const connection = await open();
     try {
-      layout.obstacle = await migrate(connection, ports.timers);
+      const obstacle = await migrate(connection, ports.timers);
+      await moveQueue(connection, ports);
+      return obstacle;
     } finally {
       connection.close();
     }
   };
-  await migrateSchema();
+  const obstacle = await migrateSchema();
+  let migrating: Promise<unknown> | null = null;
+  const migrateAgain = async (): Promise<void> =>
+    void await (migrating ??= migrateSchema().finally(() => migrating = null));
   using opened = new DisposableStack(); // closes what is open when the next one fails
-  const versions = new Versions();
+  const versions = new Versions(), layout = new Layout();
   const addSession = async (): Promise<void> => {
-    const session = await Session.open(open, (connection) => prepare(connection, versions, layout), ports);
+    const session = await Session.open(
+      open,
+      (connection) => prepare(connection, { versions, layout, migrate: migrateAgain }),
+      ports,
+    );
     sessions.push(opened.adopt(session, () => session.close()));
   };
   await addSession(); // It opens alone, because the database may refuse all the others.
@@ -129,7 +138,6 @@ async function connect(
   const time = new ServerClock(readers, ports);
   await time.start();
   const reservations = new Reservations(readers.sessions[0]!, ports);
-  const mover = startQueueMover({ layout, writers, migrate: migrateSchema }, ports);
-  const parts = { layout, mover, readers, writers, reservations, bells, time, versions };
+  const parts = { layout, obstacle, readers, writers, reservations, bells, time, versions };
   return new PgKv({ ...parts, endOfTurn, timers: ports.timers, now: time.now, reconnect: demoted });
 }

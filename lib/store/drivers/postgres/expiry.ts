@@ -5,7 +5,7 @@
 import { HOUR_MS, MINUTE_MS, SECOND_MS } from "../../../limits.ts";
 import type { Pool } from "./pool.ts";
 import { Repeater, type RepeaterPorts } from "../repeater.ts";
-import type { Layout, Table } from "./schema/layout.ts";
+import type { Table } from "./schema/layout.ts";
 import { EXPIRED_AT_ONCE } from "./statements.ts";
 
 const EVERY_MS = 10 * MINUTE_MS, RETRY_MS = 10 * SECOND_MS;
@@ -18,14 +18,12 @@ export const hourAfter = (at: number): number => Math.min(Math.ceil(at / HOUR_MS
 
 export function startExpiry(
   pool: Pool,
-  layout: Layout,
   ports: RepeaterPorts & { horizon(): number },
 ): Repeater {
   let table: Table = "history";
   /** The sweep's progress. Without it each batch would pass the dead index entries of all earlier hours. */
   let fromHour = 0;
   return new Repeater(ports, 0, RETRY_MS, async () => {
-    if (layout.state !== "split") table = "history";
     const began = ports.clock(), hour = Math.floor(ports.horizon() / HOUR_MS);
     const [row] = await pool.call(`expire_${table}`, [`${fromHour}`, `${hour}`]);
     const [removed, lastHour] = row as [number, number];
@@ -34,7 +32,7 @@ export function startExpiry(
       return ports.clock() - began;
     }
     fromHour = 0;
-    table = table === "history" && layout.state === "split" ? "queue" : "history";
+    table = table === "history" ? "queue" : "history";
     return table === "queue" ? 0 : EVERY_MS;
   });
 }

@@ -20,7 +20,8 @@ export interface PgKvDeps extends OperationDeps {
   readers: Pool;
   reservations: Reservations;
   expiry?: Repeater;
-  mover: Repeater;
+  /** See `Opened.upgradeObstacle`. */
+  obstacle: string | null;
   time: ServerClock;
   endOfTurn: EndOfTurn;
 }
@@ -69,8 +70,8 @@ export class PgKv implements Kv {
   }
 
   close(): void {
-    const { reservations, readers, writers, bells, expiry, mover, time } = this.d;
-    for (const part of [reservations, readers, writers, bells, expiry, mover, time]) part?.close();
+    const { reservations, readers, writers, bells, expiry, time } = this.d;
+    for (const part of [reservations, readers, writers, bells, expiry, time]) part?.close();
   }
 }
 

@@ -3,11 +3,11 @@
  * Behind a pooler the session is shared, so each transaction gets them instead.
  */
 import { SECOND_MS } from "../../../limits.ts";
-import { type Connection, ConnectionEnded, NO_TIME_LIMIT, PgError } from "../../../postgres/connection.ts";
+import { type Connection, NO_TIME_LIMIT, PgError } from "../../../postgres/connection.ts";
 import { isDirect, SERVER_START } from "../../../postgres/pooler.ts";
 import { OLDEST_TRANSACTIONS } from "./oldest_transactions.ts";
 import { PooledCalls } from "./pooled_calls.ts";
-import { type Layout, READ_RELEASE, type Table } from "./schema/layout.ts";
+import { type Layout, readRelease, type Table } from "./schema/layout.ts";
 import type { Caller } from "./session.ts";
 import { ADVANCE_VERSIONS, type Versions } from "./commit/versions.ts";
 
@@ -54,13 +54,9 @@ export const BEGIN_POOLED = `begin isolation level read committed; ${setAll("set
 
 /** Rows that one statement removes when their time is over. */
 export const EXPIRED_AT_ONCE = 2_000;
-/** Rows that one statement moves into the queue's table. */
-const MOVED_AT_ONCE = 500;
 
 /** SQLSTATE of a server that was demoted. */
 export const READ_ONLY = "25006";
-
-const ARRAYS = Array.from({ length: 16 }, (_, i) => `$${i + 1}`).join(", ");
 
 /** The first half of the advisory locks of `reservations.ts`. The number is any that nobody else takes. */
 const RESERVATION_LOCKS = 1887005808;
@@ -109,32 +105,23 @@ const expiryOf = (from: string): string =>
 
 const COMMIT_STEPS = "select pylota_store.commit_steps($1, $2, $3, $4, $5, $6)";
 const peekingAt = (from: string): string => `${COMMIT_STEPS}, (select version from ${from} where key = $7)`;
-const SPLIT_COMMITS: Record<string, string> = {
+const COMMITS: Record<string, string> = {
   commit_steps: COMMIT_STEPS,
   commit_peek_history: peekingAt(HISTORY),
   commit_peek_queue: peekingAt(QUEUE),
 };
 
-/** These are right only once the layout is split. */
-const SPLIT_STATEMENTS: Record<string, string> = {
+const STATEMENTS: Record<string, string> = {
   ...readsOf("history", HISTORY),
   ...readsOf("queue", QUEUE),
-  ...SPLIT_COMMITS,
-  expire_queue: expiryOf(QUEUE),
-};
-
-const STATEMENTS: Record<string, string> = {
-  ...SPLIT_STATEMENTS,
   ...readsOf("both", "pylota_store.rows"),
-  // No row: the sequence has gone back, and nothing was written.
-  commit: `select pylota_store.commit(${ARRAYS}) where nextval('pylota_store.versions') > $17::bigint`,
+  ...COMMITS,
   advance: ADVANCE_VERSIONS,
   reserve: RESERVE,
   ring: RING,
   time: "select (extract(epoch from clock_timestamp()) * 1000)::bigint",
-  layout: READ_RELEASE,
   read_transactions: OLDEST_TRANSACTIONS,
-  move_queue: `select pylota_store.move_queue(${MOVED_AT_ONCE})::int`,
+  expire_queue: expiryOf(QUEUE),
   expire_history: expiryOf(HISTORY),
 };
 
@@ -148,24 +135,26 @@ export async function refuseStandby(connection: Connection): Promise<void> {
   }
 }
 
-/** @throws PgError */
-export async function prepare(connection: Connection, versions: Versions, layout: Layout): Promise<Caller> {
+/**
+ * @param migrate called when a failover or a restore has taken the store back to before the move of its queue
+ * @throws PgError
+ */
+export async function prepare(
+  connection: Connection,
+  { versions, layout, migrate }: { versions: Versions; layout: Layout; migrate(): Promise<void> },
+): Promise<Caller> {
   await refuseStandby(connection);
+  while (!layout.update(await readRelease(connection))) await migrate();
   const call = await isDirect(connection) ? await prepareDirect(connection) : await preparePooled(connection);
   const [row] = await call("advance", versions.advanceParameters());
   versions.record(row![0] as bigint);
-  layout.update(await call("layout", []));
-  // A call that waited during a failover may be meant for a layout that this server has not reached.
-  return (name, values) =>
-    layout.state !== "split" && name in SPLIT_STATEMENTS
-      ? Promise.reject(new ConnectionEnded(true, "the store's layout has changed"))
-      : call(name, values);
+  return call;
 }
 
 async function prepareDirect(connection: Connection): Promise<Caller> {
   await connection.run(SET_SESSION);
   // The others are prepared at their first use. This one shows at the start that the schema is whole.
-  await connection.prepare("commit", STATEMENTS.commit!);
+  await connection.prepare("commit_steps", COMMIT_STEPS);
   return (name, values) => connection.call(name, values, STATEMENTS[name]);
 }
 
@@ -176,11 +165,8 @@ async function prepareDirect(connection: Connection): Promise<Caller> {
 async function preparePooled(connection: Connection): Promise<Caller> {
   const [row] = await connection.rows(`select ${SERVER_START} as started`);
   const isSameServer = `${SERVER_START} = ${BigInt(row!.started!)}`;
-  const statements: Record<string, string> = {
-    ...STATEMENTS,
-    commit: `${STATEMENTS.commit} and ${isSameServer}`,
-  };
-  for (const name in SPLIT_COMMITS) statements[name] += ` where ${isSameServer}`;
+  const statements = { ...STATEMENTS };
+  for (const name in COMMITS) statements[name] += ` where ${isSameServer}`;
   const calls = new PooledCalls(connection, BEGIN_POOLED);
   return async (name, values) => {
     if (name === "reserve") return [];

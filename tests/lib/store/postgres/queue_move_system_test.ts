@@ -1,6 +1,5 @@
-/** U1: the queue of an older store moves into its table while that store is in use, or waits and says why. */
+/** U1: the queue of an older store moves into its table when the store is opened, or the opening says why not. */
 import assert from "node:assert/strict";
-import { checkTables } from "../../../../actors/doctor/store.ts";
 import { checkoutOf } from "../../../support/checkouts.ts";
 import { RELEASES } from "../../../../bench/suite/releases.ts";
 import { Connection } from "../../../../lib/postgres/connection.ts";
@@ -13,11 +12,11 @@ import { PgServer } from "../../../support/postgres.ts";
 import { postgresPorts } from "../../../support/postgres_ports.ts";
 import { psql } from "../../../support/psql.ts";
 import { sharedPostgres } from "../../../support/shared_postgres.ts";
-import { eventually, within } from "../../../support/within.ts";
-import { createFirstSchema, familiesIn, isMoved, open, setAll, shortMinutes, test } from "./support.ts";
+import { within } from "../../../support/within.ts";
+import { createFirstSchema, familiesIn, isMoved, open, setAll, test } from "./support.ts";
+import { realIds, realNow } from "../../../../lib/runtime/ports.ts";
 
 const JOBS = 4_000, JOB: Key<number> = ["job", 0];
-const CUT_OFF = "select pg_terminate_backend(pid) from pg_stat_activity where application_name = 'pylota'";
 
 /** Gives jobs new keys all over their range, as claims do, and counts each claim in the job and in the history. */
 function startClaiming(kv: Kv, name: string): { stop(): Promise<number> } {
@@ -44,15 +43,18 @@ function startClaiming(kv: Kv, name: string): { stop(): Promise<number> } {
 }
 
 for (const isPooled of [false, true]) {
-  test(`U1: the queue moves beside release 0.11.0, ${isPooled ? "behind a pooler" : "directly"}`, async () => {
+  test(`U1: the queue moves beside the previous release, ${isPooled ? "behind a pooler" : "directly"}`, async () => {
     const server = await sharedPostgres(), admin = server.url();
     await using bouncer = isPooled ? await PgBouncer.start(server) : null;
-    const root = await checkoutOf(RELEASES["0.11.0"]!);
+    const root = await checkoutOf(RELEASES["0.15.0"]!);
     const release = await import(`${root}runtimes/deno/store/storage.ts`),
       url = bouncer?.url ?? admin;
     using stack = new DisposableStack();
+    const ports = { ...postgresPorts, ids: realIds(), now: realNow, timers: new ManualTime().group().timers };
+    // Its timers stand still, so it moves no row itself.
     const openOld = async (): Promise<Kv> =>
-      stack.adopt<Kv>((await release.openStore(url)).kv, (kv) => kv.close());
+      stack.adopt<Kv>((await release.openStore(url, ports)).kv, (kv) => kv.close());
+    await createFirstSchema(admin);
     const old = await openOld();
     await setAll(old, Array.from({ length: JOBS }, (_, i) => ({ key: ["job", i], value: 0 })));
     await setAll(old, [{ key: ["ev"], value: "history" }, { key: ["health"], value: 1 }]);
@@ -65,11 +67,15 @@ for (const isPooled of [false, true]) {
       health = await old.get(["health"]),
       callers = [startClaiming(old, "old")];
 
-    using next = await open(url), _second = await open(url);
+    const killed = (): void => assert.fail("killed");
+    await assert.rejects(open(url, { migrating: ({ rows }) => rows > 1_000 && killed() }));
+    assert.deepEqual([(await familiesIn(admin, "queue")).includes("job"), await isMoved(admin)], [
+      true,
+      false,
+    ]);
+    const [next] = (await Promise.all([open(url), open(url)])).map((store) => stack.use(store));
+    assert.ok(await isMoved(admin));
     callers.push(startClaiming(next.kv, "new"));
-    await eventually("the move begins", async () => (await familiesIn(admin, "queue")).includes("job"));
-    await psql(admin, CUT_OFF);
-    await eventually("the move ends", () => isMoved(admin));
     const restarted = await openOld();
     callers.push(startClaiming(restarted, "restarted"));
 
@@ -97,7 +103,7 @@ test("no batch moves while a commit is open, also one that began before the upgr
     );
   for (const family of ["job", "line"]) {
     await begin(family);
-    (await open(url)).kv.close();
+    await assert.rejects(open(url, { migrating: () => assert.fail("stopped before the move") }));
     assert.equal(await move(), "f");
     await writer.run("commit");
     assert.equal(await move(), "t");
@@ -106,38 +112,31 @@ test("no batch moves while a commit is open, also one that began before the upgr
   assert.deepEqual(await familiesIn(url, "queue"), ["job", "line"]);
 });
 
-test("the store works while its upgrade waits for a publication, a lock and its owner", async () => {
+test("a store with one table is refused with the way out while its owner, a publication or a lock is in the way", async () => {
   const server = await sharedPostgres(), admin = server.url();
   await psql(
     admin,
     "create role keeper login; create role service login; grant create on database postgres to keeper",
   );
-  await createFirstSchema(server.url("postgres", "keeper"));
+  await createFirstSchema(server.url("postgres", "keeper"), [{ key: JOB, value: 1 }]);
   await psql(
     admin,
     `grant usage on schema pylota_store to service; grant all on all tables in schema pylota_store to service;
     grant all on pylota_store.versions to service; create publication feed for table pylota_store.rows`,
   );
-  const adviceToAdmin = async (): Promise<string> => {
-    using store = await open(admin);
-    return JSON.stringify(checkTables(store));
-  };
-  using service = await open(server.url("postgres", "service"), { timers: shortMinutes });
-  await service.kv.atomic().set(JOB, 1).commit();
-  assert.match(service.upgradeObstacle!()!, /Only the role keeper/);
-  assert.match(await adviceToAdmin(), /the publication feed/);
+  await assert.rejects(open(server.url("postgres", "service")), /needs the table.*Only the role keeper/);
+  await assert.rejects(open(admin), /the publication feed/);
   await psql(
     admin,
     `set role keeper; create table pylota_store.queue () inherits (pylota_store.rows);
     reset role; alter publication feed add table pylota_store.queue; alter table pylota_store.queue replica identity full`,
   );
-  assert.ok((await service.kv.atomic().check(await service.kv.get(JOB)).set(JOB, 1).commit()).ok);
   const dump = await Connection.open(admin, postgresPorts);
   await dump.run("begin; lock pylota_store.release in access share mode");
-  assert.match(await adviceToAdmin(), /lock timeout/);
+  await assert.rejects(open(admin), /lock timeout/);
   await dump.run("commit").finally(() => dump.close());
-  await eventually("the owner upgrades it", async () => await adviceToAdmin() === "[]");
-  await eventually("the service moves the queue", () => isMoved(admin));
+  (await open(admin)).kv.close();
+  using service = await open(server.url("postgres", "service"));
   assert.equal((await service.kv.get(JOB)).value, 1);
   assert.equal(
     await psql(
@@ -150,16 +149,9 @@ test("the store works while its upgrade waits for a publication, a lock and its 
 
 test("calls that wait during a failover find their rows, although it lost the move", async () => {
   await using primary = await PgServer.start(), line = new BadLine(primary.port);
-  const still = { timers: new ManualTime().group().timers };
-  await createFirstSchema(primary.url());
-  {
-    using first = await open(primary.url(), still);
-    await first.kv.atomic().set(JOB, 1).commit();
-  }
+  await createFirstSchema(primary.url(), [{ key: JOB, value: 1 }]);
   await using standby = await primary.standby();
   await standby.stop();
-  await psql(primary.url(), "select pylota_store.move_queue(9);".repeat(3));
-  assert.ok(await isMoved(primary.url()));
   using store = await open(line.through(primary.url()));
   await primary.stop("immediate");
   await standby.go();

@@ -1,6 +1,10 @@
-/** Stores in PostgreSQL with the present schema, or with that of release 0.11.0. */
+/** Stores in PostgreSQL with the present schema, or with the single table of early releases. */
 import firstSchema from "../../../../lib/store/drivers/postgres/schema/rows.sql" with { type: "text" };
 import { realIds, realNow, realTimers, type Timers } from "../../../../lib/runtime/ports.ts";
+import { SETTLE_MS } from "../../../../lib/store/drivers/postgres/schema/move_queue.ts";
+import { encodeKey } from "../../../../lib/store/drivers/key_bytes.ts";
+import { encodeValue } from "../../../../lib/store/drivers/postgres/values.ts";
+import { Buffer } from "node:buffer";
 import type { StorePorts } from "../../../../lib/store/drivers/driver.ts";
 import type { Key } from "../../../../lib/store/key.ts";
 import type { Kv } from "../../../../lib/store/kv.ts";
@@ -14,18 +18,37 @@ import { psql } from "../../../support/psql.ts";
 export const test = (name: string, fn: () => Promise<void>): void =>
   Deno.test(`store in PostgreSQL: ${name}`, { ignore: (whyNoPostgres ?? whyNoPgBouncer) !== null }, fn);
 
-/** What the driver does every minute happens every second. */
-export const shortMinutes: Timers = {
+/** The move of the queue does not wait for earlier statements to end. */
+export const withoutSettling: Timers = {
   ...realTimers,
-  after: (ms, run) => realTimers.after(ms === 60_000 ? 1_000 : ms, run),
+  after: (ms, run) => realTimers.after(ms === SETTLE_MS ? 0 : ms, run),
 };
 
 export async function open(url: string, ports: Partial<StorePorts> = {}): Promise<OpenedStore & Disposable> {
-  const store = await openStore(url, { ...postgresPorts, ids: realIds(), now: realNow, ...ports });
+  const store = await openStore(url, {
+    ...postgresPorts,
+    ids: realIds(),
+    now: realNow,
+    timers: withoutSettling,
+    ...ports,
+  });
   return { ...store, [Symbol.dispose]: () => store.kv.close() };
 }
 
-export const createFirstSchema = (url: string): Promise<string> => psql(url, firstSchema);
+export function createFirstSchema(
+  url: string,
+  rows: Iterable<{ key: Key<unknown>; value: unknown }> = [],
+): Promise<string> {
+  const inserts = Array.from(
+    rows,
+    ({ key, value }) =>
+      `insert into pylota_store.rows (version, expires, key, value) values (nextval('pylota_store.versions'), 0,
+      '\\x${Buffer.from(encodeKey(key), "latin1").toString("hex")}', '\\x${
+        encodeValue(value).toString("hex")
+      }');`,
+  );
+  return psql(url, firstSchema + inserts.join(""));
+}
 
 export async function setAll(
   kv: Kv,

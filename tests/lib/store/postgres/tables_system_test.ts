@@ -50,28 +50,24 @@ async function observe(kv: Kv, n: number): Promise<unknown> {
   return [ok, rows.map(({ key, value }) => [key, value])];
 }
 
-for (const isMoving of [false, true]) {
-  test(`commits and reads over both tables agree with Deno KV, ${isMoving ? "during" : "after"} the move`, async () => {
-    const server = await sharedPostgres(), url = server.url();
-    (await open(url)).kv.close();
-    if (isMoving) await psql(url, "update pylota_store.release set moved_before = '\\002job\\000\\003'");
-    const logged = server.log.length;
-    using store = await open(url, { timers: new ManualTime().group().timers }),
-      model = await Deno.openKv(":memory:");
-    for (const n of COMMITS.keys()) {
-      assert.deepEqual(await observe(store.kv, n), await observe(model, n), `commit ${n}`);
-    }
-    await setAll(store.kv, KEYS.map((key) => ({ key, value: 1 })));
-    assert.deepEqual(await familiesIn(url, "queue"), [
-      "health",
-      "job",
-      ...isMoving ? [] : ["line", "witness"],
-    ]);
-    if (isMoving) return;
-    assert.deepEqual(await familiesIn(url, "rows"), ["ev", "jobs", "seq"]);
-    assert.doesNotMatch(server.log.slice(logged), /ERROR/, "a failed check is no error of the server");
-  });
-}
+test("commits and reads over both tables agree with Deno KV", async () => {
+  const server = await sharedPostgres(), url = server.url();
+  const logged = server.log.length;
+  using store = await open(url, { timers: new ManualTime().group().timers }),
+    model = await Deno.openKv(":memory:");
+  for (const n of COMMITS.keys()) {
+    assert.deepEqual(await observe(store.kv, n), await observe(model, n), `commit ${n}`);
+  }
+  await setAll(store.kv, KEYS.map((key) => ({ key, value: 1 })));
+  assert.deepEqual(await familiesIn(url, "queue"), [
+    "health",
+    "job",
+    "line",
+    "witness",
+  ]);
+  assert.deepEqual(await familiesIn(url, "rows"), ["ev", "jobs", "seq"]);
+  assert.doesNotMatch(server.log.slice(logged), /ERROR/, "a failed check is no error of the server");
+});
 
 test("one sweep removes all expired rows of both tables", async () => {
   const url = (await sharedPostgres()).url();

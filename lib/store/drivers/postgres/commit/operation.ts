@@ -15,12 +15,12 @@ import { faultOf } from "../faults.ts";
 import type { Pool } from "../pool.ts";
 import { familyOf, type Layout } from "../schema/layout.ts";
 import { countedBytes, encodeValue, stampOf } from "../values.ts";
-import { type CommitRow, parametersOfCommit, parametersOfSteps } from "./parameters.ts";
+import { type CommitRow, parametersOfSteps } from "./parameters.ts";
 import type { Versions } from "./versions.ts";
 
 /** Why nothing was written: the results of `commit_steps` (`schema/commit.sql`), and two commits that waited for each other. */
 const CHECK_FAILED = 0n, EXISTS = -1n, OVERTAKEN = -2n, BEHIND = -3n, DEADLOCK = -4n;
-const BY_SQLSTATE: Record<string, bigint> = { PY409: CHECK_FAILED, "40001": OVERTAKEN, "40P01": DEADLOCK };
+const BY_SQLSTATE: Record<string, bigint> = { "40001": OVERTAKEN, "40P01": DEADLOCK };
 /** Losing so many races in a row is ordinary. After that a commit backs off, and suspects the sequence. */
 const IMMEDIATE_RETRIES = 2;
 const MAX_TRIES = 20, FIRST_BACKOFF_MS = 2, MAX_BACKOFF_MS = 100;
@@ -102,7 +102,7 @@ export class Operation implements Atomic {
       const assumeNew = tries === 1;
       let result: bigint, peeked: bigint | null | undefined;
       try {
-        const [row = [BEHIND]] = await this.#send(rows, assumeNew);
+        const [row] = await this.#send(rows, assumeNew);
         [result, peeked] = row as [bigint, (bigint | null)?];
       } catch (error) {
         if (!(error instanceof PgError && error.code in BY_SQLSTATE)) throw this.#faultOf(error);
@@ -127,7 +127,6 @@ export class Operation implements Atomic {
 
   #send(rows: readonly CommitRow[], assumeNew: boolean): Promise<Values[]> {
     const { writers, layout, versions: { highest } } = this.d, peekKey = this.#peekKey;
-    if (layout.state !== "split") return writers.call("commit", [...parametersOfCommit(rows), highest]);
     const values = [...parametersOfSteps(rows, layout, assumeNew), highest];
     if (peekKey === null) return writers.call("commit_steps", values);
     const table = layout.tableOf(familyOf(peekKey));

@@ -1,4 +1,4 @@
-/** Turns the rows of a commit into the parameters of the two functions in `schema/commit.sql`. */
+/** Turns the rows of a commit into the parameters of `commit_steps` in `schema/commit.sql`. */
 import type { Buffer } from "node:buffer";
 import { arrayOf, BYTEA, INT8, intArrayOf, stringArrayOf } from "../../../../postgres/binary/arrays.ts";
 import { familyOf, type Layout } from "../schema/layout.ts";
@@ -62,18 +62,4 @@ export function parametersOfSteps(rows: readonly CommitRow[], layout: Layout, as
   }).sort((a, b) => a.step - b.step);
   const sorted = planned.map(({ row }) => row);
   return [intArrayOf(planned.map(({ step }) => step)), ...writesOf(sorted), versionsOf(sorted)];
-}
-
-/** The arrays of `commit`. @param rows sorted by key */
-export function parametersOfCommit(rows: readonly CommitRow[]): Buffer[] {
-  const groups = Map.groupBy(rows, stepOf), of = (step: number): CommitRow[] => groups.get(step) ?? [];
-  return [
-    ...writesOf(of(INSERT)),
-    ...[...writesOf(of(UPDATE)), versionsOf(of(UPDATE))],
-    ...[keysOf(of(DELETE_CHECKED)), versionsOf(of(DELETE_CHECKED))],
-    ...writesOf(of(UPSERT)),
-    keysOf(of(DELETE)),
-    ...[keysOf(of(SAME)), versionsOf(of(SAME))],
-    keysOf(of(ABSENT)),
-  ];
 }

@@ -92,8 +92,8 @@ exception when sqlstate 'PY409' or unique_violation then
   return case when found then 0 else -1 end;
 end $$;
 
--- The commit of a caller that does not know where each row is: a release up to 0.11.0, or any release during the
--- move. It keeps the parameters and errors that it has in `rows.sql`.
+-- The commit of a caller that does not know where each row is: the previous release, while the queue
+-- moves. It keeps the parameters and errors that it has in `rows.sql`.
 create or replace function pylota_store.commit(
   new_keys bytea[], new_values bytea[], new_expires int[],
   next_keys bytea[], next_values bytea[], next_expires int[], next_versions bigint[],

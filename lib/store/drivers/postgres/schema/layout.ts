@@ -1,17 +1,7 @@
-/**
- * Which table holds a key (`queue.sql`), as far as this process knows.
- *
- * - single: the store has only the table `rows`.
- * - moving: it also has `queue`, and `queue_mover.ts` fills it. Reads cover both, and the server routes each write.
- * - split: each family has its table, and statements name it.
- *
- * The statements of the first two states are right in all three. Only a failover or a restore takes a store back, so
- * each new session reads the state again.
- */
-export type Table = "history" | "queue" | "both";
+/** Which table holds a key (`queue.sql`). The store has the list of the queue's families, so all releases route alike. */
+import type { Connection } from "../../../../postgres/connection.ts";
 
-/** Returns a `ReleaseRow` as JSON, whichever columns the table has. */
-export const READ_RELEASE = "select to_jsonb(r)::text as release from pylota_store.release r";
+export type Table = "history" | "queue" | "both";
 
 export interface ReleaseRow {
   schema_version: number;
@@ -21,32 +11,32 @@ export interface ReleaseRow {
   moved_before?: string;
 }
 
+/** Reads the row as JSON, whichever columns the table has. Null: the table is empty. */
+export async function readRelease(connection: Connection): Promise<ReleaseRow | null> {
+  const [row] = await connection.rows("select to_jsonb(r)::text as release from pylota_store.release r");
+  return row === undefined ? null : JSON.parse(row.release!);
+}
+
 /** The byte 255 in both formats of `bytea_output`. */
 const ALL_MOVED: readonly unknown[] = ["\\xff", "\\377"];
+
+/** Whether each family is in its table. */
+export const isSplit = (release: ReleaseRow | null): boolean => ALL_MOVED.includes(release?.moved_before);
 
 /** The first part of an encoded key. Empty if that is no string. */
 export const familyOf = (encoded: string): string =>
   encoded[0] === "\x02" ? encoded.slice(1, encoded.indexOf("\x00")) : "";
 
 export class Layout {
-  state: "single" | "moving" | "split" = "single";
-  /** Why the layout stays single, as `migrate` last reported it. */
-  obstacle: string | null = null;
   #queueFamilies: ReadonlySet<string> = new Set();
 
-  /** @param rows of `READ_RELEASE` */
-  update(rows: readonly (readonly unknown[])[]): void {
-    const { queue_families, moved_before }: Partial<ReleaseRow> = JSON.parse(String(rows[0]?.[0] ?? "{}"));
-    this.state = moved_before === undefined
-      ? "single"
-      : ALL_MOVED.includes(moved_before)
-      ? "split"
-      : "moving";
-    this.#queueFamilies = new Set(queue_families);
+  /** @returns false when the queue has not moved to its table on this server */
+  update(release: ReleaseRow | null): boolean {
+    if (isSplit(release)) this.#queueFamilies = new Set(release!.queue_families);
+    return isSplit(release);
   }
 
   tableOf(family: string): Table {
-    if (this.state !== "split") return "both";
     return this.#queueFamilies.has(family) ? "queue" : "history";
   }
 

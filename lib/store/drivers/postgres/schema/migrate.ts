@@ -14,13 +14,13 @@ import {
   NewerSchemaError,
   UnusableSchemaError,
 } from "./inspect.ts";
-import { READ_RELEASE, type ReleaseRow } from "./layout.ts";
+import { readRelease } from "./layout.ts";
 import queue from "./queue.sql" with { type: "text" };
 import rows from "./rows.sql" with { type: "text" };
 
 /** A release refuses a store with a higher version. */
 const VERSION = 1;
-/** Changes that older releases can work with (U1). This release also runs without them, so none holds up a start. */
+/** Changes that the previous release can work with (U1). The first adds the queue's table. A start does not wait for the others. */
 const REVISIONS: readonly string[] = [
   queue + commit,
   /* earlier functions and views */ "",
@@ -36,18 +36,22 @@ const LOCK_TIMEOUT_MS = 30 * SECOND_MS;
 const DEADLINE_MS = LOCK_TIMEOUT_MS + 15 * SECOND_MS;
 
 /** One instance at a time, and one that vanishes loses the lock. The number is any that nobody else takes. */
-const BEGIN = `begin isolation level read committed; set local search_path = pg_catalog;
+export const BEGIN = `begin isolation level read committed; set local search_path = pg_catalog;
   set local standard_conforming_strings = on; set local statement_timeout = 0; set local lock_timeout = ${LOCK_TIMEOUT_MS};
   set local idle_in_transaction_session_timeout = ${STATEMENT_MS}; select pg_advisory_xact_lock(5796210177)`;
 
 /**
- * @returns why the revisions have to wait, and what to do, for people. Null: the schema is up to date.
+ * @returns why the later revisions have to wait, and what to do, for people. Null: the schema is up to date.
  * @throws PgError, UnusableSchemaError, NewerSchemaError, ConnectionEnded. The caller then closes the connection.
  */
-export async function migrate(connection: Connection, timers: Timers): Promise<string | null> {
-  const obstacle = await inTime<string | null | false>(applySteps(connection), DEADLINE_MS, false, timers);
-  if (obstacle === false) throw new ConnectionEnded(true, silence(DEADLINE_MS));
-  return obstacle;
+export const migrate = (connection: Connection, timers: Timers): Promise<string | null> =>
+  withDeadline(applySteps(connection), timers);
+
+/** @throws ConnectionEnded when the server is silent */
+export async function withDeadline<T>(work: Promise<T>, timers: Timers): Promise<T> {
+  const done = await inTime(work.then((value) => ({ value })), DEADLINE_MS, null, timers);
+  if (done === null) throw new ConnectionEnded(true, silence(DEADLINE_MS));
+  return done.value;
 }
 
 async function applySteps(connection: Connection): Promise<string | null> {
@@ -63,12 +67,15 @@ async function applySteps(connection: Connection): Promise<string | null> {
         `${rows} ${revisionsFrom(0)} update pylota_store.release set moved_before = '\\xff'`,
       );
     } else if (revision < REVISIONS.length) obstacle = await revise(connection, revision);
+    if (revision === 0 && obstacle !== null) {
+      throw new UnusableSchemaError(`the store needs the table pylota_store.queue. ${obstacle}`);
+    }
     await connection.run("commit");
     return obstacle;
   } catch (error) {
     await connection.run("rollback").catch(() => {}); // the first error says more
-    if (revision === null || !(error instanceof PgError)) throw error;
-    return `PostgreSQL refused the change (${error.message}). The service tries again every minute.`;
+    if (revision === null || revision === 0 || !(error instanceof PgError)) throw error;
+    return `PostgreSQL refused the change (${error.message}). The next start tries again.`;
   }
 }
 
@@ -101,14 +108,14 @@ async function revise(connection: Connection, revision: number): Promise<string 
 async function revisionOf(connection: Connection): Promise<number | null> {
   const tables = await inspectTables(connection);
   if (tables === "none") return null;
-  const [row] = await connection.rows(READ_RELEASE);
+  const row = await readRelease(connection);
   // The tables were created for a replication or a restore, which has not filled them.
-  if (row === undefined) {
+  if (row === null) {
     throw new UnusableSchemaError(
       "the table pylota_store.release is empty. Copy the rows of all tables in pylota_store, then start again.",
     );
   }
-  const { schema_version: version, revision = 0 }: ReleaseRow = JSON.parse(row.release!);
+  const { schema_version: version, revision = 0 } = row;
   if (version <= VERSION && tables === "broken") throw brokenSchema(); // a newer release may have other tables
   if (version <= VERSION) return revision;
   throw new NewerSchemaError(

@@ -1,7 +1,7 @@
 -- Gives short-lived rows a table of their own, so that their vacuum does not read the index of all history.
 --
--- The table inherits from `rows`. So a query of `rows` still returns every row, and releases up to 0.11.0 keep
--- working (U1). No statement here rewrites or scans `rows`, or blocks its readers and writers.
+-- The table inherits from `rows`. So a query of `rows` still returns every row, and the previous release
+-- keeps working (U1). No statement here rewrites or scans `rows`, or blocks its readers and writers.
 create table if not exists pylota_store.queue () inherits (pylota_store.rows);
 -- Free space keeps a changed row on its page, and vacuum comes after so many dead rows, however long the queue is.
 alter table pylota_store.queue add primary key (key), replica identity default, set (

@@ -83,7 +83,7 @@ begin
   return pylota_store.parse_json('"' || escapes || '"') #>> '{}';
 end $$;
 
--- A stored value that is not bytes (`values.ts`). Events of release 0.1.0 and rows with an undefined field are in V8's
+-- A stored value that is not bytes (`values.ts`). Rows with an undefined field are in V8's
 -- format. There a byte array or a repeated object becomes `{}`, and numbers are exact up to 2^53 and six decimals.
 create or replace function pylota_store.decode_value(bytes bytea) returns jsonb
 language plpgsql immutable strict parallel safe as $$
