@@ -36,7 +36,6 @@ export interface RouteParts extends Pick<DoctorParts, "dialer">, HealthParts {
   /** Which settings are not as in production. */
   notes: string[];
   proxyHealth: ProxyHealth | null;
-  keyMatched: Services["config"]["keyMatched"];
   /** Changes when the service listens, and when it stops. */
   state: Readonly<{ working: boolean; port: number }>;
 }
@@ -79,7 +78,6 @@ export function wireServices(foundation: Foundation, parts: RouteParts): Service
       keyPepper: keyPepper.bytes,
       keyMode: keyModeOf(config.env),
       firstKey: firstKey && parseKey(new TextDecoder().decode(firstKey.bytes)),
-      keyMatched: parts.keyMatched,
       metricsOpen: config.metrics === "open",
       svixApi: config.svixApi,
       svixJwtSecret: config.svixJwtSecret?.bytes,

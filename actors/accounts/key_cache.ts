@@ -18,11 +18,9 @@ export interface KeyCache {
   /** The row as it was last read, for as long as its key stays in use. */
   lastKnown(lookup: string): KeyRow | null;
   forget(lookup: string): void;
-  /** Is told of each key that a request has presented correctly. */
-  matched?: ((row: KeyRow) => void) | undefined;
 }
 
-export interface KeyCacheDeps extends MemoryDeps, Pick<KeyCache, "matched"> {
+export interface KeyCacheDeps extends MemoryDeps {
   kv: Kv;
   now(): number;
   /** A key that the store may not have yet. Its row is made when somebody first presents it. */
@@ -66,7 +64,6 @@ export function makeKeyCache(deps: KeyCacheDeps): KeyCache {
         if (loads.get(lookup) === loading) loads.delete(lookup);
       }
     },
-    matched: deps.matched,
     knows: (lookup) => rows.has(lookup),
     lastKnown(lookup) {
       const hit = rows.get(lookup);

@@ -44,7 +44,6 @@ export async function authenticate(
   if (parsed !== null && !deps.keyCache.knows(parsed.lookup)) slowGuesses(client, limiter);
   const row = parsed === null ? null : await deps.keyCache.get(parsed.lookup);
   if (!isKeyOf(row, sent, deps.pepper)) throw unknownCaller(client, limiter);
-  deps.keyCache.matched?.(row);
   checkUsable(row, deps.now());
   return row;
 }

@@ -30,7 +30,6 @@ export interface RouteConfig {
   keyPepper: Uint8Array<ArrayBuffer>;
   /** The prefix of new keys: `pmk_live_` in production, else `pmk_test_`. */
   keyMode: KeyMode;
-  keyMatched?: KeyCache["matched"];
   /** `PM_FIRST_KEY`. */
   firstKey: ParsedKey | null;
   /** `PM_METRICS=open`: `/metrics` answers without a key. */
@@ -110,6 +109,6 @@ export interface Services extends Omit<System, Lifecycle>, ServiceParts, Pick<Ke
 export function servicesOf(system: System, parts: ServiceParts): Services {
   const { firstKey: key, keyPepper: pepper, keyMode: mode } = parts.config;
   const first = key && { lookup: key.lookup, make: () => firstKey({ ...system, pepper, mode }, key) };
-  const keyCache = makeKeyCache({ ...system, first, matched: parts.config.keyMatched });
+  const keyCache = makeKeyCache({ ...system, first });
   return { ...system, ...parts, pepper, mode, keyCache };
 }

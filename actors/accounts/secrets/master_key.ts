@@ -40,7 +40,7 @@ export async function countEndpoints(
   return { total, unreadable, missingKeys: [...missingKeys].sort() };
 }
 
-export const areMostReadable = ({ total, unreadable }: EndpointCount): boolean =>
+const areMostReadable = ({ total, unreadable }: EndpointCount): boolean =>
   unreadable === 0 || unreadable < total / 2;
 
 /** @param keys the ids of `PM_MASTER_KEY` and `PM_MASTER_KEY_NEXT` */

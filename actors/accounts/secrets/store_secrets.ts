@@ -1,8 +1,8 @@
 /** Keeps a process with the wrong secrets off a store, and keeps the store's record of its secrets current. */
 import { isDeepStrictEqual } from "node:util";
 import { invariant } from "../../../lib/errors.ts";
-import { realIds } from "../../../lib/runtime/ports.ts";
-import { completeConfig, type Config, type ParsedConfig, type Secret } from "../../../lib/settings/config.ts";
+import { type Random, realIds } from "../../../lib/runtime/ports.ts";
+import { completeConfig, type Config, type ParsedConfig } from "../../../lib/settings/config.ts";
 import {
   keptSecrets,
   type LocalSecrets,
@@ -11,18 +11,16 @@ import {
   secretsPath,
 } from "../../../lib/settings/local_secrets.ts";
 import { writeAll } from "../../../lib/store/commit/commit_batch.ts";
-import type { Kv } from "../../../lib/store/kv.ts";
 import { driverIn } from "../../../lib/store/open_store.ts";
 import { type SecretsRecord, storeKeys } from "../../../lib/store/rows/store.ts";
 import type { Storage } from "../../../lib/store/storage.ts";
 import { auditWrites } from "../../audit/write.ts";
-import { checkOf } from "./secret_checks.ts";
-import { hasApiKeys } from "./evidence.ts";
 import { countEndpoints } from "./master_key.ts";
 import { WrongSecretsError } from "./refusal.ts";
-import { judgeSecrets, type Verdict, type VerdictDeps } from "./verdict.ts";
+import { hasApiKeys, judgeSecrets, type Verdict, type VerdictDeps } from "./verdict.ts";
 
-export interface SecretsDeps extends Omit<VerdictDeps, "trialSecrets"> {
+export interface SecretsDeps extends VerdictDeps {
+  random: Pick<Random, "bytes">;
   storage: Storage;
 }
 
@@ -56,7 +54,7 @@ export async function inspectSecrets(
   given: Given,
 ): Promise<Verdict & { refusal: WrongSecretsError | null }> {
   const { value: found } = await d.kv.get(storeKeys.secretsRecord());
-  const verdict = await judge(d, given, found);
+  const verdict = await judgeSecrets(d, given.secrets, found);
   return {
     ...verdict,
     refusal: verdict.wrong.length === 0 ? null : await refusalOf(d, given, found, verdict),
@@ -73,7 +71,7 @@ export async function requireStoreSecrets(d: SecretsDeps, config: Config): Promi
   for (let commits = 0;; commits++) {
     invariant(commits < MAX_COMMITS, "processes that start together agree on the record of secrets");
     const { value: found, versionstamp } = await d.kv.get(key);
-    const verdict = await judge(d, config, found), { wrong, record, code } = verdict;
+    const verdict = await judgeSecrets(d, config.secrets, found), { wrong, record, code } = verdict;
     if (wrong.length > 0 && config.replaceSecrets !== code) throw await refusalOf(d, config, found, verdict);
     if (isDeepStrictEqual(found, record)) return verdict;
     const operation = d.kv.atomic().check({ key, versionstamp }).set(key, record);
@@ -90,17 +88,6 @@ export async function requireStoreSecrets(d: SecretsDeps, config: Config): Promi
     if ((await operation.commit()).ok) return verdict;
   }
 }
-
-/** Records the pepper as proven. @returns false when another process changed the record meanwhile */
-export async function provePepper(kv: Kv, pepper: Secret): Promise<boolean> {
-  const key = storeKeys.secretsRecord(), { value, versionstamp } = await kv.get(key);
-  if (value?.pepper.unproven === undefined) return true;
-  const record: SecretsRecord = { ...value, pepper: { check: checkOf(pepper) } };
-  return (await kv.atomic().check({ key, versionstamp }).set(key, record).commit()).ok;
-}
-
-const judge = (d: SecretsDeps, { store, secrets }: Given, found: SecretsRecord | null): Promise<Verdict> =>
-  judgeSecrets({ ...d, trialSecrets: () => trialSecretsOf(d, store) }, secrets, found);
 
 /** A damaged file tells nothing, and must not stop a service that has its secrets from the settings. */
 async function trialSecretsOf({ kv, storage }: SecretsDeps, store: string): Promise<LocalSecrets | null> {
@@ -121,7 +108,7 @@ async function refusalOf(
   verdict: Verdict,
 ): Promise<WrongSecretsError> {
   const trial = await trialSecretsOf(d, store);
-  const ofTrial = trial && await judge(d, { store, secrets: { ...secrets, ...trial } }, found);
+  const ofTrial = trial && await judgeSecrets(d, { ...secrets, ...trial }, found);
   const kept = verdict.wrong.filter((name) => ofTrial?.wrong.includes(name) === false);
   const place = driverIn(d.storage, store).can.file ? secretsPath(store) : "The store itself";
   const how = d.storage.files === null

@@ -15,7 +15,7 @@ export interface Exchange {
   url: string;
   /** `***` stands for a value that is not kept: of the endpoint's own headers, and the signature. */
   request: { headers: Record<string, string> };
-  /** The names that the endpoint's settings did not send in lower case. Absent: none, or a release before 0.13.0 stored this. */
+  /** The names that the endpoint's settings did not send in lower case. Absent: none, or they were not stored. */
   spellings?: string[];
   /** Null: there was none. `body` is the first 2 KB, as text. It is a stranger's. Where it repeats a secret of the request, that is `***`, too. */
   answer: { status: number; headers: Record<string, string>; body: string } | null;
@@ -138,19 +138,11 @@ export function printOf(
     !PER_ATTEMPT.test(name)
   );
   const alike = [url, token_url, sent, error, answer?.status, answer?.headers["location"], answer?.body];
-  return keyedPrint(hashKey, alike);
+  return createHmac("sha256", hashKey).update(JSON.stringify(alike)).digest("base64url").slice(
+    0,
+    PRINT_CHARS,
+  );
 }
-
-/** What `printOf` was before it covered the request's headers. Health rows still hold such prints. */
-export const earlierPrintOf = (
-  hashKey: Uint8Array,
-  { url, answer, token_url }: Kept,
-  error: AttemptError | null,
-): string =>
-  keyedPrint(hashKey, [token_url ?? url, error, answer?.status, answer?.headers["location"], answer?.body]);
-
-const keyedPrint = (hashKey: Uint8Array, parts: unknown[]): string =>
-  createHmac("sha256", hashKey).update(JSON.stringify(parts)).digest("base64url").slice(0, PRINT_CHARS);
 
 /**
  * Counts an answer among the endpoint's last ones, and puts it first. Null: it is a new one, and there is no room for it.
@@ -172,7 +164,7 @@ export function countAnswer(
 }
 
 /** No response has this print, so no attempt shares a row that a later failure replaces. */
-export const UNSHARED = "";
+const UNSHARED = "";
 
 /** Puts a failure past the budget first among the endpoint's last answers, so that its incident can quote it. */
 export const withLatestFailure = (

@@ -80,11 +80,11 @@ export const localSecretsRow = z.strictObject({
 });
 export type LocalSecretsRow = z.infer<typeof localSecretsRow>;
 
-/** A secret's check value. `actors/accounts/secrets/verdict.ts` explains when it is unproven. */
+/** A secret's check value. */
 const recordedSecret = z.object({
   check: z.string(),
-  /** When this value was first used, and when the store first recorded any. */
-  unproven: z.object({ since: ms, upgraded_at: ms }).optional(),
+  /** The previous release has only guessed the value, so it counts as not recorded. */
+  unproven: z.object({}).optional(),
 });
 export type RecordedSecret = z.infer<typeof recordedSecret>;
 

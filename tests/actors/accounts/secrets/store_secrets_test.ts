@@ -12,7 +12,6 @@ import { noNames } from "../../../support/no_names.ts";
 import { expecting, makeApi, makeEndpoint } from "../../../e2e/process/support/api.ts";
 import { type Env, FIRST_KEY } from "../../../e2e/process/support/process.ts";
 import { startReceiver } from "../../../e2e/process/support/receiver.ts";
-import { eventually } from "../../../support/within.ts";
 import { newSecrets } from "../../transfer/rows.ts";
 import { type Running, World } from "../../transfer/support.ts";
 
@@ -128,9 +127,9 @@ Deno.test("U1: after a rotation that was not recorded, the new master key starts
   assert.equal(await tryStart(world, after), "started");
 });
 
-Deno.test("secrets: an earlier release's trial names its file, which is never generated a second time", async () => {
+Deno.test("secrets: a trial names its file, which is never generated a second time", async () => {
   await using world = new World();
-  await unrecorded(world, () => fill(world, GENERATED));
+  await fill(world, GENERATED);
   const path = `${world.path("pm")}.secrets.json`, kept = JSON.parse(await Deno.readTextFile(path));
   for (const name of NAMES) {
     const refusal = await tryStart(world, { ...kept, ...another(name) });
@@ -142,23 +141,14 @@ Deno.test("secrets: an earlier release's trial names its file, which is never ge
   assert.equal(await tryStart(world, kept), "started");
 });
 
-Deno.test("secrets: what an earlier release's rows cannot prove is not held against the right secrets", async () => {
+Deno.test("secrets: a store without a record refuses another master key, and a mistaken pepper can be corrected", async () => {
   await using world = new World();
   await unrecorded(world, () => fill(world));
-  const wrong = { ...another("PM_KEY_PEPPER"), ...another("PM_HASH_KEY") };
-  assert.match(await tryStart(world, { ...wrong, PM_FIRST_KEY: FIRST_KEY }), /: PM_KEY_PEPPER is not/);
-  const mistaken = await world.start("pm", wrong);
-  await expecting(200, mistaken.api("GET", "/v1/tenants")); // a key of its own proves nothing
-  await mistaken.service.stop();
-  assert.match(await logOfStart(world, wrong), /"secret_unverified","variable":"PM_HASH_KEY"/);
-
-  const { port, service } = await world.start("pm");
+  assert.match(await tryStart(world, another("PM_MASTER_KEY")), /: PM_MASTER_KEY is not/);
+  assert.equal(await tryStart(world, another("PM_KEY_PEPPER")), "started");
+  const [code] = /lost-\w+/.exec(await tryStart(world))!;
+  const { port } = await world.start("pm", { PM_REPLACE_SECRETS: code });
   await expecting(200, makeApi(port, FIRST_KEY)("GET", "/v1/tenants"));
-  await eventually(
-    "the older key has proven the pepper",
-    async () => (await service.system.kv.get(storeKeys.secretsRecord())).value!.pepper.unproven === undefined,
-  );
-  assert.match(await tryStart(world, wrong), /: PM_KEY_PEPPER is not/);
 });
 
 Deno.test("secrets: the cached check of an on-demand platform admits no others", async () => {
