@@ -1,4 +1,5 @@
 /** Every migration, in the order in which they run. A new one goes at the end, and needs an unreleased store version. */
+import { packEvents } from "./format_2/pack_events.ts";
 import { indexAudit } from "./format_8/index_audit.ts";
 import { indexFailures } from "./format_8/index_failures.ts";
 import { moveRequestKeys } from "./format_8/move_request_keys.ts";
@@ -11,6 +12,7 @@ import { rewriteTransformations } from "./transformations/migration.ts";
 
 export const MIGRATIONS: readonly Migration<unknown>[] = [
   queueJobs,
+  packEvents,
   sealUrls,
   indexFailures,
   indexAudit,

@@ -5,6 +5,7 @@
  * The progress is one row, which changes after each step. A killed process resumes from it, and processes that start
  * together share it. The previous release may be running meanwhile (U1).
  */
+import { OperatorError } from "../lib/errors.ts";
 import type { Ids } from "../lib/ids.ts";
 import type { Random, Timers } from "../lib/runtime/ports.ts";
 import type { Sealer } from "../lib/runtime/seal.ts";
@@ -14,6 +15,7 @@ import { type Kv, setRow, type Write } from "../lib/store/kv.ts";
 import { type MigrationsRow, type SchemaRow, storeKeys } from "../lib/store/rows/store.ts";
 import { usableRow } from "../lib/store/versions/schema.ts";
 import { VERSIONS } from "./versions.ts";
+import type { Progress } from "../lib/store/drivers/driver.ts";
 
 export interface MigrationDeps {
   kv: Kv;
@@ -48,27 +50,46 @@ export interface Page<Cursor> {
   writes?: Write[];
 }
 
-export interface Progress {
-  name: string;
-  /** How many rows the migration has read, in all processes. */
-  rows: number;
-  isDone: boolean;
-}
-
 export interface RunnerDeps extends Omit<MigrationDeps, "committer" | "jobShards"> {
   timers: Timers;
   /** Called after each step. What it throws ends the run, and the next run resumes. */
   progressed(progress: Progress): void;
 }
 
+export class UnmigratedStoreError extends OperatorError {
+  override name = "UnmigratedStoreError";
+  constructor() {
+    super(
+      "Cannot read this store yet: this release has not migrated it. Start the service on it, and try again.",
+    );
+  }
+}
+
 /** Only a running service raises a store to the newest version, and its start has finished every migration. */
 export const mayNeedMigrations = (version: number): boolean => version < VERSIONS.length;
 
 /** The first migration that has not ended on this store, if any. */
-export const nextMigration = (
+const nextMigration = (
   migrations: readonly Migration<unknown>[],
   progress: MigrationsRow | null,
 ): Migration<unknown> | undefined => migrations.find(({ name }) => !progress?.done.includes(name));
+
+/**
+ * For a command that reads every kind of row, and must leave an older store to the release that runs on it.
+ * @returns the schema row, if the store has one
+ * @throws UnmigratedStoreError
+ */
+export async function requireMigrated(
+  migrations: readonly Migration<unknown>[],
+  kv: Kv,
+): Promise<SchemaRow | null> {
+  const [schema, progress] = await kv.getMany([storeKeys.schema(), storeKeys.migrations()]);
+  const row = usableRow(schema.value, VERSIONS.length);
+  if (row === null || !mayNeedMigrations(row.version) || !nextMigration(migrations, progress.value)) {
+    return row;
+  }
+  throw new UnmigratedStoreError();
+}
 
 /**
  * The store must have been opened with `openSchema`.

@@ -24,7 +24,7 @@ import { firstDue } from "../lib/store/jobs/jobs.ts";
 import { openStoreIn } from "../lib/store/open_store.ts";
 import { reportOnly } from "../lib/store/damage/row_guard.ts";
 import { Schema, StoreInTransferError } from "../lib/store/versions/schema.ts";
-import type { Progress } from "../migrations/runner.ts";
+import type { Progress } from "../lib/store/drivers/driver.ts";
 import { openSchema } from "../migrations/versions.ts";
 import { allRoutes, dialectRoutes } from "../routes/all.ts";
 import { createApp, limiterOf, refuseEarly } from "../routes/app.ts";
@@ -35,12 +35,13 @@ import type { Mode, OpenFoundation, Service } from "./modes/mode.ts";
 import { startStandby } from "./modes/standby.ts";
 import { Supervisor } from "./modes/supervisor.ts";
 import { requireMailer, wireAlerts } from "./wire_alerts.ts";
-import { migrateStore } from "./wire_migrations.ts";
+import { loggingProgress, migrateStore } from "./wire_migrations.ts";
 import { listenSettings, wireRelays, wireServices } from "./wire_routes.ts";
-import { checkSecrets, wirePepperProof } from "./wire_secrets.ts";
+import { checkSecrets } from "./wire_secrets.ts";
 import { wireSweep } from "./wire_sweep.ts";
 import { dialerFactory, type Foundation, proxyHealthOf, wireSystem } from "./wire_system.ts";
 import { wireQuarantine } from "./wire_quarantine.ts";
+import { makeLog } from "../lib/runtime/log.ts";
 
 export type { Service };
 
@@ -92,14 +93,14 @@ async function startMode(host: Host, parsed: ParsedConfig, options: ServiceOptio
   const { config, opened, schema, telemetry: { log } } = foundation;
   opened.takeOverExpiry?.(opened.guardedClock);
   const onDamage = wireQuarantine(foundation);
-  const secretsRecord = await checkSecrets(foundation), { deliveries } = config.pipeline;
+  await checkSecrets(foundation);
   try {
     await migrateStore(foundation, options.onMigrationStep);
   } catch (error) {
     if (error instanceof StoreInTransferError) return await startMode(host, parsed, options);
     throw error;
   }
-  const proxyHealth = proxyHealthOf(host, config);
+  const { deliveries } = config.pipeline, proxyHealth = proxyHealthOf(host, config);
   const { system, writeProbe, stats, usageCounter, sampler, dialer, sandbox } = wireSystem(
     foundation,
     proxyHealth?.watch(makeDialer()) ?? makeDialer(),
@@ -126,7 +127,6 @@ async function startMode(host: Host, parsed: ParsedConfig, options: ServiceOptio
     oidc: oidc
       ? new oidc.OidcClient(config.oidc!, { fetch: host.fetch, timers, now: foundation.now })
       : undefined,
-    keyMatched: wirePepperProof(foundation, secretsRecord, system.background),
     state,
   });
   const routes = allRoutes(services.config, dialects);
@@ -237,6 +237,11 @@ async function openFoundation(
     ids: realIds(host.now),
     random,
     credential: parsed.logins?.store,
+    migrating: loggingProgress(
+      makeLog(parsed.log, host.now, options.write ?? console.log),
+      clock,
+      options.onMigrationStep,
+    ),
   };
   const opened = await openStoreIn(storage, parsed.store, ports);
   const { kv, guardedClock: { now } } = opened;

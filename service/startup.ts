@@ -17,7 +17,7 @@ import { inTime, pause } from "../lib/runtime/waits.ts";
 import type { ParsedConfig } from "../lib/settings/config.ts";
 import { recordOutage } from "../lib/store/faults/outage.ts";
 import { driverIn } from "../lib/store/open_store.ts";
-import type { Progress } from "../migrations/runner.ts";
+import type { Progress } from "../lib/store/drivers/driver.ts";
 import { createService, type Service } from "./create_service.ts";
 import type { Host } from "./host.ts";
 import { type Outage, outageOf, outageOfFault } from "./store_outage.ts";

@@ -9,7 +9,7 @@ import { RELEASE } from "../lib/release.ts";
 import { PROMETHEUS_TEXT } from "../lib/runtime/instruments.ts";
 import type { Log } from "../lib/runtime/log.ts";
 import type { Settings } from "../lib/settings/config.ts";
-import type { Progress } from "../migrations/runner.ts";
+import type { Progress } from "../lib/store/drivers/driver.ts";
 import { bearerOf } from "../routes/server/auth.ts";
 import { errorAnswer, faultOf } from "../routes/server/errors.ts";
 import { JSON_HEADERS } from "../routes/server/stages/render.ts";

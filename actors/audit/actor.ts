@@ -24,7 +24,7 @@ export function markerWrites(by: By, change: MarkedChange): Write[] {
 
 const MAX_NAME_CHARS = 256;
 
-/** An id alone gives the actor of a row from before release 0.12.0. */
+/** An id alone gives the actor of a row that stores none. */
 export function actorOf(by: By): Actor {
   if (by === null) return { type: "command" };
   const { id, name, level, email, actor } = by.key ?? by;

@@ -5,7 +5,6 @@ import type { Ports, Sandbox } from "../../lib/runtime/ports.ts";
 import type { Sealer } from "../../lib/runtime/seal.ts";
 import { PIPELINE_DEFAULTS, type PipelineSettings } from "../../lib/settings/pipeline.ts";
 import { type CommitterOptions, makeCommitter } from "../../lib/store/commit/committer.ts";
-import type { JobLayout } from "../../lib/store/jobs/job_queues.ts";
 import { makeJobs } from "../../lib/store/jobs/jobs.ts";
 import type { Kv } from "../../lib/store/kv.ts";
 import type { Schema } from "../../lib/store/versions/schema.ts";
@@ -53,7 +52,6 @@ export function wireCore(
   const { commitsInFlight: maxInFlight, checksPerCommit: maxChecks, jobShards: shards, doorbell } = settings;
   const committer = makeCommitter(kv, { maxInFlight, maxChecks, combine, roomOf, commitFailed });
   const clockOffsetMs = (): number => signingTime() - now();
-  const layout = (): JobLayout => schema?.isMigrated("jobs_queued") === false ? "moving" : "queues";
   const watched = watchWrites(committer), versionList = new VersionList({ kv, now });
   watched.onWrite(versionKeys.payloadVersions(), () => versionList.clear());
   return {
@@ -85,7 +83,7 @@ export function wireCore(
     /** For changes of tenants, partners and endpoints, which caches must hear of. Events and attempts bypass it. */
     watched,
     versionList,
-    jobs: makeJobs({ now, ulid: ids.ulid, instance: ids.ulid(), shards, doorbell, layout }),
+    jobs: makeJobs({ now, ulid: ids.ulid, instance: ids.ulid(), shards, doorbell }),
     background: new BackgroundRunner({ only, timers, clock, isClockStill: cpu.isClockStill, failed }),
     pacer: new Pacer(timers, clock),
   };

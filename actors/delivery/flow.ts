@@ -46,7 +46,6 @@ import { AttemptRunner } from "./pipeline/attempt_runner.ts";
 import type { IncidentMonitor } from "./degradation/monitor.ts";
 
 export interface FlowDeps extends Omit<DeliverDeps, "directory"> {
-  schema: RecorderDeps["schema"] & DeliverDeps["schema"];
   exchanges: RecorderDeps["exchanges"] & DeliverDeps["exchanges"];
   clockDoubt: RecorderDeps["clockDoubt"];
   outages: RecorderDeps["outages"];

@@ -40,7 +40,7 @@ export async function checkSchema(kv: Kv, known: number): Promise<Finding> {
     ? warning(
       "schema",
       found,
-      "It rises by itself once no older release runs; back it up first.",
+      "The service migrates it at its start, and raises it once no older release runs. Back it up first.",
     )
     : failed(
       "schema",
@@ -108,7 +108,7 @@ export async function checkJobs(kv: Kv, instances: number, now: () => number): P
     findings.push(failed(
       "job shards",
       `jobs lie in shard ${String(key[1])}, the store has ${shards}`,
-      `Release 0.2.0 wrote them. Run it with PM_JOB_SHARDS=${Number(key[1]) + 1} until they are done.`,
+      `Run the release that wrote them with PM_JOB_SHARDS=${Number(key[1]) + 1} until they are done.`,
     ));
   }
   return findings;

@@ -8,7 +8,6 @@ import type { AttemptRow } from "../../lib/store/rows/attempts.ts";
 import { scopeOfEndpoint } from "../../lib/store/rows/endpoints.ts";
 import { recoveryKeys } from "../../lib/store/rows/recoveries.ts";
 import { attemptsIn } from "../delivery/attempts/attempt_store.ts";
-import { isIndexComplete } from "../delivery/attempts/failure_index.ts";
 import { idsIn } from "../delivery/history/failures/failed_attempts.ts";
 import { candidateEvents } from "../delivery/history/failures/undelivered_events.ts";
 import type { ListedEvent } from "../delivery/history/list_events.ts";
@@ -87,7 +86,7 @@ async function isCommonType({ kv }: SearchDeps, { target, type }: DeliveryReques
 function streamsOf(d: SearchDeps, request: DeliveryRequest, range: Range): Candidates[] {
   const { target, statuses } = request;
   const missed = (): Candidates => idsIn<EventKey>(d.kv, recoveryKeys.missedOf(target.row.id), range);
-  if (statuses === undefined || !isIndexComplete(d) || target.row.deleted_at !== null) {
+  if (statuses === undefined || target.row.deleted_at !== null) {
     return [recordedEvents(d.kv, target.row, range), missed(), pendingEvents(d, request, range)];
   }
   return statuses.map((status) => {

@@ -17,7 +17,6 @@ import { isFamily } from "../../lib/events/type_names.ts";
 import { reachesEvent, scopeOf } from "../accounts/model/reach.ts";
 import type { ListedEvent } from "../delivery/history/list_events.ts";
 import type { TimeWindow } from "../delivery/history/page.ts";
-import type { FailureIndexDeps } from "../delivery/attempts/failure_index.ts";
 import { type Candidates, eventsOfScope, type Names } from "./candidates.ts";
 import { deliveriesOf, type EndpointDelivery, type StatusDeps } from "./delivery_status.ts";
 import { tenantsWithId } from "./exact_ids.ts";
@@ -27,7 +26,7 @@ import { type Hit, SearchRun, type Strategy } from "./search_run.ts";
 import { findExact, findSimilar, findText, listAll, type Source } from "./strategies.ts";
 import { eventsWithStatus, type StatusFilter, withStatus } from "./status_filter.ts";
 
-export interface SearchDeps extends StatusDeps, LookupDeps, FailureIndexDeps {
+export interface SearchDeps extends StatusDeps, LookupDeps {
   timers: Timers;
   /** Monotonic ms. */
   clock(): number;

@@ -74,7 +74,7 @@ export async function statusOf(d: TransferDeps): Promise<TransferStatus> {
   };
 }
 
-/** An interrupted copy of a release up to 0.11.0 left no import to resume. Such a store is as good as new. */
+/** A store whose interrupted copy left no import to resume is as good as new. */
 export const isAbandoned = (row: SchemaRow): boolean => row.unfinished === true && row.transfer === undefined;
 
 export interface State {

@@ -5,7 +5,6 @@ import { checkRange, type RangePage, type RangeRequest } from "../../actors/deli
 import { emptyReport, type RepairReport, sumOfReports } from "../../actors/delivery/repair/report.ts";
 import { DROPPED, droppedFindings } from "../../actors/doctor/dropped.ts";
 import { failed, type Finding } from "../../actors/doctor/finding.ts";
-import { schemaOf } from "../../actors/doctor/store.ts";
 import { rfc3339 } from "../../lib/events/envelope.ts";
 import { ApiError, OperatorError } from "../../lib/errors.ts";
 import { ulidTime } from "../../lib/ids.ts";
@@ -13,9 +12,7 @@ import { DAY_MS, REPLAY_WINDOW_MS } from "../../lib/limits.ts";
 import { realIds } from "../../lib/runtime/ports.ts";
 import { makeCommitter } from "../../lib/store/commit/committer.ts";
 import { makeJobs } from "../../lib/store/jobs/jobs.ts";
-import { JOB_SHARDS_BEFORE } from "../../lib/store/versions/schema.ts";
 import { inWords } from "../../lib/store/faults/store_fault.ts";
-import { openSchema } from "../../migrations/versions.ts";
 import { openApi } from "../api.ts";
 import { CommandLineError, type Line, Refused } from "../command.ts";
 import { openStore, settingsOf } from "../open_store.ts";
@@ -24,6 +21,8 @@ import { keyText } from "../../lib/store/damage/damaged_row.ts";
 import { checkIntegrity, INTEGRITY } from "./integrity.ts";
 import { damagedRowsFinding } from "../../actors/doctor/damage.ts";
 import { resendSince } from "../option_warnings.ts";
+import { MIGRATIONS } from "../../migrations/all.ts";
+import { requireMigrated } from "../../migrations/runner.ts";
 
 type ReadPage = (request: RangeRequest) => Promise<RangePage>;
 
@@ -117,14 +116,7 @@ async function onStore(
   try {
     rowGuard.handler = reportOnly((key) => damaged.add(keyText(key)));
     const { ulid } = realIds(now);
-    // Opening would raise the version of an old store, which a dry run must leave to the release that runs there.
-    const { jobShards: shards } = line.has("dry-run")
-      ? { jobShards: (await schemaOf(kv)).job_shards ?? JOB_SHARDS_BEFORE }
-      : await openSchema({
-        kv,
-        now,
-        jobShards: settings.jobShards ?? can.jobShards,
-      });
+    const shards = (await requireMigrated(MIGRATIONS, kv))?.job_shards ?? can.jobShards;
     const deps: Parameters<typeof checkRange>[1] = {
       kv,
       now,
@@ -133,7 +125,7 @@ async function onStore(
       timers,
       committer: makeCommitter(kv, { maxInFlight: can.commitsInFlight, maxChecks: checks }),
       checksPerCommit: checks,
-      jobs: makeJobs({ now, ulid, instance: ulid(), shards, doorbell: false, layout: () => "moving" }),
+      jobs: makeJobs({ now, ulid, instance: ulid(), shards, doorbell: false }),
       directory: makeDirectory({ kv, now, clock }),
       matcher: new Matcher({ timers, clock, cpu: host.cpu }),
       observer: {

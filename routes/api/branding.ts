@@ -1,12 +1,7 @@
 /** Branding: the name, the logo and the colour that an application's customers see in their portal. */
 import { Buffer } from "node:buffer";
 import * as z from "zod";
-import {
-  type Branding,
-  type BrandingDeps,
-  brandingOf,
-  setBranding,
-} from "../../actors/accounts/portal/branding.ts";
+import { type Branding, brandingOf, setBranding } from "../../actors/accounts/portal/branding.ts";
 import { scopeOf } from "../../actors/accounts/model/reach.ts";
 import { tenantOf } from "../../actors/accounts/tenants/tenancy.ts";
 import { HEX } from "../../lib/colour.ts";
@@ -17,6 +12,7 @@ import { instantShown, isoOrNull, text } from "../server/schemas.ts";
 import { scopeDenied } from "../server/scope.ts";
 import { type Route, route, type Uses } from "../server/table.ts";
 import { embedOrigins, isPageUrl } from "../../actors/accounts/portal/embed_origins.ts";
+import type { AuditedDeps } from "../../actors/audit/write.ts";
 
 /** Characters of the data URL. The logo is part of every page, and of a row that the store has to take. */
 export const MAX_LOGO_CHARS = 40_000;
@@ -112,7 +108,7 @@ export async function partnerOf(kv: Kv, key: KeyRow): Promise<PartnerId | null> 
 
 const common = { path: "/v1/branding", scope: { by: "caller" } } as const;
 
-export const brandingRoutes: Route<BrandingDeps & Uses<"kv">>[] = [
+export const brandingRoutes: Route<AuditedDeps & Uses<"kv">>[] = [
   route({
     ...common,
     method: "PUT",

@@ -28,9 +28,9 @@ export interface CursorScope {
   keyId: string;
 }
 
-/** Marks an encrypted payload. A plain one, from before store format 8, is a JSON array, whose base64url begins with `W`. */
+/** Marks the payload as encrypted. */
 const ENCRYPTED = "e";
-const CURSOR = new RegExp(String.raw`^c_(${ENCRYPTED})?([\w-]+)\.([\w-]+)$`);
+const CURSOR = new RegExp(String.raw`^c_${ENCRYPTED}([\w-]+)\.([\w-]+)$`);
 
 export const cursorScopeOf = ({ services, operation, key }: PageContext): CursorScope => ({
   hashKey: services.config.hashKey,
@@ -41,17 +41,17 @@ export const cursorScopeOf = ({ services, operation, key }: PageContext): Cursor
 /** `c_eJ8rK2x…XQ.pT3f…`: base64url of the encrypted `[expiry, position]`, a dot, base64url of the MAC. */
 export function makeCursor(after: string, now: number, scope: CursorScope): string {
   const plain = Buffer.from(JSON.stringify([now + CURSOR_TTL_MS, after])).toString("base64url");
-  const mac = macOf(plain, scope, true), payload = ENCRYPTED + applyCipher(plain, mac, scope);
+  const mac = macOf(plain, scope), payload = ENCRYPTED + applyCipher(plain, mac, scope);
   return `c_${payload}.${mac.toString("base64url")}`;
 }
 
 /** The position in a cursor. Throws `cursor_expired` (410) or `invalid_request` (400, path `cursor`). */
 export function openCursor(cursor: string, now: number, scope: CursorScope): string {
-  const [, isEncrypted, payload = "", mac = ""] = CURSOR.exec(cursor) ?? [];
+  const [, payload = "", mac = ""] = CURSOR.exec(cursor) ?? [];
   const given = Buffer.from(mac, "base64url");
   if (given.length !== MAC_BYTES || !isCanonical(payload) || !isCanonical(mac)) throw badCursor();
-  const plain = isEncrypted ? applyCipher(payload, given, scope) : payload;
-  if (!timingSafeEqual(given, macOf(plain, scope, isEncrypted !== undefined))) throw badCursor();
+  const plain = applyCipher(payload, given, scope);
+  if (!timingSafeEqual(given, macOf(plain, scope))) throw badCursor();
   const [expires, after] = JSON.parse(Buffer.from(plain, "base64url").toString()) as [number, string];
   if (expires <= now) {
     throw new ApiError(
@@ -73,13 +73,8 @@ function applyCipher(text: string, mac: Buffer, { hashKey }: CursorScope): strin
   return Buffer.concat([cipher.update(Buffer.from(text, "base64url")), cipher.final()]).toString("base64url");
 }
 
-function macOf(payload: string, scope: CursorScope, isEncrypted: boolean): Buffer {
-  const bound = JSON.stringify([
-    isEncrypted ? "encrypted cursor" : "cursor",
-    scope.keyId,
-    scope.operation,
-    payload,
-  ]);
+function macOf(payload: string, scope: CursorScope): Buffer {
+  const bound = JSON.stringify(["encrypted cursor", scope.keyId, scope.operation, payload]);
   return createHmac("sha256", scope.hashKey).update(bound).digest().subarray(0, MAC_BYTES);
 }
 

@@ -11,6 +11,9 @@ import { Startup } from "../../service/startup.ts";
 import { outageOf } from "../../service/store_outage.ts";
 import { eventually, within } from "../support/within.ts";
 import { portableHost } from "./portable_host.ts";
+import { oldRowsIn, writeOldBacklog } from "../migrations/support/old_rows.ts";
+import { watch } from "../support/watched_kv.ts";
+import { newSecrets } from "../actors/transfer/rows.ts";
 
 const socketError = (code: string, message = code) => Object.assign(new Error(message), { code });
 const serverError = (code: string) => Object.assign(Object.create(PgError.prototype), { code });
@@ -91,4 +94,33 @@ Deno.test("startup: where a platform starts instances on demand, a store that is
   runService({ ...host, lifetime: { backgroundTimers: false, maxSweepMs: 1_000 } });
   assert.equal(await within("the process ends", exitCode), 1);
   assert.equal(given.server, null);
+});
+
+Deno.test("startup: during a long migration it is alive but not ready, and a stop ends the migration", async () => {
+  const { host, given } = portableHost({}),
+    driver = host.storage.drivers[0]!,
+    gate = Promise.withResolvers<void>();
+  using store = await Deno.openKv(":memory:");
+  await writeOldBacklog(store, { tenant: "ten_1", endpoint: "whk_1", count: 500, due: 0 });
+  const kv = Object.assign(watch(store), { close() {} });
+  kv.beforeCommit = async (keys) => keys.some(([family]) => family === "ev") ? await gate.promise : undefined;
+  host.storage = { drivers: [{ ...driver, open: async () => ({ kv, checks: 100 }) }], files: null };
+  // The waits for a slow and for a silent store pass at once.
+  const after: typeof realTimers.after = (ms, run) => realTimers.after(ms >= 2_000 ? 0 : ms, run);
+  const startup = new Startup(
+    { ...host, timers: { ...realTimers, after } },
+    parseSettings(newSecrets(), host),
+  );
+  const running = startup.run(() => {}), server = await eventually("it listens", () => given.server);
+  const get = (path: string) => server.answer(new Request(`http://service.invalid${path}`));
+  await eventually(
+    "it migrates",
+    async () => /migrating its store \(job_queues/.test(await (await get("/health")).text()),
+  );
+  assert.deepEqual([(await get("/health")).status, (await get("/ready")).status], [200, 503]);
+
+  await within("it stops", startup.stop());
+  gate.resolve();
+  assert.equal(await within("the start ends", running), null);
+  assert.ok((await oldRowsIn(store)).length > 0);
 });

@@ -13,7 +13,6 @@ export function upgradingSchema(msSinceUpgrade: () => number, now: () => number)
     reachedAt: () => now() - msSinceUpgrade(),
     release: "simulated",
     newestVersion: VERSIONS.length,
-    isMigrated: () => true,
     check: () => ({ key: storeKeys.schema(), versionstamp: null }),
     refresh: () => Promise.resolve(),
     raise: () => Promise.resolve(),

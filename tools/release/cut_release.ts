@@ -6,7 +6,7 @@ import { spawnSync } from "node:child_process";
 import { cpSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { isBefore } from "../../lib/store/versions/older_instances.ts";
+import { isBefore } from "../../migrations/older_instances.ts";
 import {
   changesOf,
   closeChangelog,

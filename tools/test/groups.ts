@@ -45,7 +45,7 @@ const SYSTEM_GROUPS: Record<string, RegExp> = {
 
 /** Groups that start first, in this order, so that no long one runs alone at the end. A hint: it never decides what runs. */
 const LONGEST_FIRST: readonly RegExp[] = [
-  /(drill|under_load)_long/,
+  /drill_long/,
   /^tests\/(actors\/delivery|e2e\/(install|upgrade)|(actors|cli|routes)$|sim)|failover/,
   /^tests\/(routes\/console|docs|ops|others)|browser|hostile_system/,
 ];

@@ -14,7 +14,6 @@ import {
   tenantKeys,
   type TenantRow,
 } from "../../../lib/store/rows/tenants.ts";
-import type { Schema } from "../../../lib/store/versions/schema.ts";
 import { actorOf } from "../../audit/actor.ts";
 import { isAboutType } from "../../audit/write.ts";
 import { isCustomer, isShownTo, type Viewer } from "../../event_types/labels.ts";
@@ -23,12 +22,11 @@ import { sourceKeys, type SourceRow } from "../../../lib/store/rows/sources.ts";
 
 export interface AuditReadDeps {
   kv: Kv;
-  schema?: Pick<Schema, "isMigrated"> | undefined;
 }
 
 /** The rows of a scope. With `endpoint` it has at least that endpoint's rows, and the caller drops any others. */
 export async function listAudit(
-  { kv, schema }: AuditReadDeps,
+  { kv }: AuditReadDeps,
   scope: Scope,
   endpoint?: EndpointId,
 ): Promise<Listing<AuditRow | null>> {
@@ -38,9 +36,8 @@ export async function listAudit(
   const isWithin = row !== null && (row.tenant_id === null || tenant !== null) &&
     ["platform", row.tenant_id, row.partner_id, tenant?.partner_id].includes(scopeName(scope));
   const own = isWithin ? scopeOfEndpoint(row) : scope;
-  const isIndexed = schema?.isMigrated("audit_indexed") !== false;
   // Without the endpoint's row its scope is unknown, unless the caller has named a tenant.
-  if (!isIndexed || !isWithin && scope.level !== "tenant") return listRows(kv, controlKeys.auditOf(own));
+  if (!isWithin && scope.level !== "tenant") return listRows(kv, controlKeys.auditOf(own));
   return resolved(
     listRows(kv, controlKeys.auditIndexOf(own, endpoint)),
     (entries) => getValues(kv, entries.map(({ id }) => controlKeys.audit(own, id as Id<"audit">))),

@@ -2,7 +2,7 @@
  * An endpoint's other names: the application's own `external_id`, and the `svix_id` of an imported one. Both share one
  * namespace per scope, kept unique by an index row that is checked in the endpoint's commit.
  *
- * An index row counts only while its endpoint is live: release 0.7.0 deletes an endpoint and leaves the row (U1).
+ * An index row counts only while its endpoint is live: a store may have the row of a deleted one.
  */
 import type * as z from "zod";
 import { ApiError } from "../../../lib/errors.ts";

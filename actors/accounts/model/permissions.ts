@@ -19,7 +19,7 @@ export function grants(held: readonly Permission[], needed: Permission): boolean
   return wider !== undefined && grants(held, wider);
 }
 
-/** The permission that allowed the same up to release 0.11.0. */
+/** The broader permission that includes this one. */
 export const basePermission = (name: Permission): Permission =>
   name === "webhooks:read" ? name : INCLUDED_IN[name] ?? name;
 

@@ -26,8 +26,6 @@ export async function brandingOf(kv: Kv, partner: PartnerId | null): Promise<Bra
   return platform.value === null ? null : { row: platform.value, whose: "platform" };
 }
 
-export type BrandingDeps = AuditedDeps;
-
 /** An absent field stays, and null removes it. */
 export type BrandingChange =
   & Partial<Omit<BrandingRow, "updated_at" | "embed_origins">>
@@ -45,7 +43,7 @@ function changed(old: BrandingRow | null, change: BrandingChange): Omit<Branding
 
 /** @param given null takes it away @throws ApiError 400, 409 */
 export async function setBranding(
-  d: BrandingDeps,
+  d: AuditedDeps,
   partner: PartnerId | null,
   given: BrandingChange | null,
   by: KeyRow,

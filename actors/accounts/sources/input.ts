@@ -140,7 +140,7 @@ export function sourceProblems(source: ProviderChoice, secrets: readonly string[
   const signing = signatureHeadersOf(provider).map((name) => name.toLowerCase());
   for (const field of ["id_header", "type_header", "forward_headers"] as const) {
     for (const name of [custom[field] ?? []].flat()) {
-      // Release 0.14.0 took any name that an event may have, also one that looks like a credential's.
+      // Any name that an event may have is accepted, also one that looks like a credential's.
       if (!signing.includes(name.toLowerCase()) && checkEventHeaders({ [name]: "x" }).length === 0) continue;
       const fault = patternFault(provider, name);
       if (fault === null) continue;

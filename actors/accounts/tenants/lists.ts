@@ -11,7 +11,6 @@ import {
   tenantKeys,
   type TenantRow,
 } from "../../../lib/store/rows/tenants.ts";
-import { isIndexComplete } from "../../delivery/attempts/failure_index.ts";
 import { endpointsWithFailures } from "../../delivery/history/failures/failed_attempts.ts";
 import { type TenancyDeps, tenantOf } from "./tenancy.ts";
 
@@ -69,11 +68,9 @@ export async function liveEndpointsOf({ kv }: Pick<ListDeps, "kv">, scope: Scope
   return (await getValues(kv, keys)).flatMap((row) => row?.deleted_at === null ? [row] : []);
 }
 
-type FailureDeps = ListDeps & Parameters<typeof isIndexComplete>[0];
-
 /** The live endpoints in or below the scope that may have failed attempts. Each other one that is read yields null. */
 export async function* scanEndpointsWithFailures(
-  d: FailureDeps,
+  d: ListDeps,
   scope: Scope,
 ): AsyncGenerator<EndpointRow | null> {
   for await (const id of candidateIds(d, scope)) {
@@ -86,10 +83,10 @@ export async function* scanEndpointsWithFailures(
 }
 
 /** For a partner these include endpoints outside its scope. */
-async function* candidateIds(d: FailureDeps, scope: Scope): AsyncGenerator<EndpointId> {
-  if (scope.level !== "tenant" && isIndexComplete(d)) return yield* endpointsWithFailures(d.kv);
-  const prefix = scope.level === "tenant" ? endpointKeys.endpointsOfScope(scope) : endpointKeys.endpoints();
-  for await (const { key } of d.kv.list<unknown>({ prefix }, { reverse: true })) {
+async function* candidateIds(d: ListDeps, scope: Scope): AsyncGenerator<EndpointId> {
+  if (scope.level !== "tenant") return yield* endpointsWithFailures(d.kv);
+  const prefix = endpointKeys.endpointsOfScope(scope);
+  for await (const { key } of d.kv.list({ prefix }, { reverse: true })) {
     yield key.at(-1) as EndpointId;
   }
 }

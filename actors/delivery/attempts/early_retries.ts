@@ -40,7 +40,7 @@ export const withoutForward = ({ forward: _, ...item }: DeliverItem): DeliverIte
 export function backoffOf(item: DeliverItem, job: DeliverJob, key: KvKey, now: number): Backoff | null {
   if (job.by !== undefined || job.cancelled || job.early || dueOf(key) <= now) return null;
   if (item.attempt === item.first) return null;
-  // Releases before 0.9.0 write no `backoff`, and keep an outdated one. Their row was written at the failure.
+  // A `backoff` may be absent or outdated. The row was then written at the failure.
   const backoff = item.backoff?.attempt === item.attempt
     ? item.backoff
     : { attempt: item.attempt, failed_at: ulidTime(key[3] as string), due: dueOf(key) };

@@ -12,17 +12,10 @@ import type { KvKey } from "../../../lib/store/key.ts";
 import { setRow, type Write } from "../../../lib/store/kv.ts";
 import type { AttemptRow, DeliveryState } from "../../../lib/store/rows/attempts.ts";
 import { failureKeys, type FailureStatus, type UndeliveredStage } from "../../../lib/store/rows/failures.ts";
-import type { Schema } from "../../../lib/store/versions/schema.ts";
 import { attemptWrite, stateAfter, stateWrite } from "./attempt_store.ts";
 
-export interface FailureIndexDeps {
-  /** Absent where no other release can have written to the store. */
-  schema?: Pick<Schema, "isMigrated"> | undefined;
-}
-
-/** False until the backfill has added the history of older releases. Lists then scan all rows. */
-export const isIndexComplete = ({ schema }: FailureIndexDeps): boolean =>
-  schema === undefined || schema.isMigrated("failures_indexed");
+export type FailureIndexDeps = object;
+export const isIndexComplete = (_: FailureIndexDeps): boolean => true;
 
 export const isFailure = (status: string | null): status is FailureStatus =>
   status === "failed" || status === "dead";

@@ -74,7 +74,7 @@ async function failingTypesEnded(
 export async function cancelJobs(endpoint: EndpointId, fits: Fits, d: CancelDeps): Promise<number> {
   const waiting = (job: DeliverJob, key: KvKey) =>
     mayEnd(job, key, d.now()) ? itemsOf(endpoint, job).filter(fits) : [];
-  return await makeDue(await rangesOf(endpoint, d), d, waiting, asCancelled);
+  return await makeDue(rangesOf(endpoint, d), d, waiting, asCancelled);
 }
 
 /** What `cancel` would come to now. @param limit how many deliveries it examines */
@@ -94,7 +94,7 @@ export async function previewCancel(
       found[mayLeave(place, d.now()) ? "count" : "under_way"]++;
     }
   }
-  for (const range of await rangesOf(endpoint, d)) {
+  for (const range of rangesOf(endpoint, d)) {
     for await (const { key, value: job } of range) {
       if (job.kind !== "deliver") continue;
       if (limit <= 0) return { ...found, exact: false };
@@ -105,13 +105,7 @@ export async function previewCancel(
   return found;
 }
 
-async function rangesOf(
-  endpoint: EndpointId,
-  d: PendingDeps & Pick<CancelDeps, "directory">,
-): Promise<JobRange[]> {
-  const partner = (await d.directory.endpoint(endpoint))?.partner ?? null;
-  return pendingJobs(d, [{ row: { id: endpoint }, partner }]);
-}
+const rangesOf = (id: EndpointId, d: PendingDeps): JobRange[] => pendingJobs(d, [{ row: { id } }]);
 
 type Fits = (item: DeliverItem) => boolean;
 

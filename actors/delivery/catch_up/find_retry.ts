@@ -26,7 +26,7 @@ export async function findRetries(
 ): Promise<{ suitable: WaitingRetry[]; seen: number }> {
   const suitable: WaitingRetry[] = [], events = new Set<EventKey>();
   let read = 0;
-  for await (const entry of futureJobs(d, [endpoint], ROWS_TO_CHOOSE)) {
+  for await (const entry of futureJobs(d, endpoint, ROWS_TO_CHOOSE)) {
     const { key, value: job } = entry;
     if (job.kind !== "deliver" || job.endpoint !== endpoint) continue;
     for (const item of job.items) {

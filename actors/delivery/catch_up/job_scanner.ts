@@ -1,6 +1,6 @@
 /**
  * Finds the job rows that catch-ups cover. Each endpoint has its own passes over its queues, so none waits for a
- * neighbour's backlog. While jobs are still in the shards, one pass serves all endpoints that ask meanwhile.
+ * neighbour's backlog.
  */
 import type { EndpointId, EventKey } from "../../../lib/ids.ts";
 import { MINUTE_MS } from "../../../lib/limits.ts";
@@ -21,18 +21,14 @@ export interface JobScannerDeps extends MemoryDeps, PendingDeps {
 
 /** Keys that one pass keeps: of one endpoint, and of all, unless that leaves each less than the last figure. */
 const MAX_ROWS_OF_ENDPOINT = 20_000, MAX_ROWS = 100_000, MIN_ROWS_OF_ENDPOINT = 20;
-/** A pass is followed by a pause so many times as long, and at least this long, in which requests gather. */
+/** A pass is followed by a pause so many times as long, and at least this long. */
 const PAUSE_PER_PASS = 3, MIN_PAUSE_MS = 50;
 const PASSES_AT_ONCE = 4;
 /** A pass over a large backlog takes minutes with its pause, and catch-ups wait for it. */
 export const STUCK_AFTER_MS = 15 * MINUTE_MS;
 
-/** Whom a pass serves. */
-type Scope = EndpointId | "all";
-
 interface Request {
   row: CatchUpRow;
-  found: { key: Key<Job>; tried: number; event: EventKey }[];
   result: PromiseWithResolvers<Key<Job>[]>;
 }
 
@@ -52,13 +48,13 @@ export function coveredItems(
 
 export class JobScanner {
   readonly #requests = new Map<EndpointId, Request>();
-  readonly #task: Task<Scope>;
+  readonly #task: Task<EndpointId>;
   /** When the pauses end, monotonic ms. */
-  readonly #nextAt = new Map<Scope, number>();
+  readonly #nextAt = new Map<EndpointId, number>();
 
   /** @param running how many catch-ups share the memory for keys */
   constructor(readonly d: JobScannerDeps, readonly running: () => number) {
-    this.#task = d.background.task<Scope>("catch_up_scan", (run, scope) => this.#run(run, scope), {
+    this.#task = d.background.task<EndpointId>("catch_up_scan", (run, endpoint) => this.#run(run, endpoint), {
       concurrency: PASSES_AT_ONCE,
       stuckAfterMs: STUCK_AFTER_MS,
     });
@@ -70,53 +66,37 @@ export class JobScanner {
    * An endpoint has one request at a time.
    */
   async find(run: Run, endpoint: EndpointId, row: CatchUpRow): Promise<Key<Job>[]> {
-    const scope = this.d.jobs.layout() === "queues" ? endpoint : "all";
     // An endpoint pauses here, where it holds none of the task's slots.
-    if (scope !== "all") await this.#pause(run, scope);
+    await run.sleep(Math.max(0, Math.ceil((this.#nextAt.get(endpoint) ?? -Infinity) - this.d.clock())));
     const result = Promise.withResolvers<Key<Job>[]>();
-    this.#requests.set(endpoint, { row, found: [], result });
-    this.#task.wake(scope).then(() => run.stopping() && result.resolve([])); // A stop may cancel the pass.
+    this.#requests.set(endpoint, { row, result });
+    this.#task.wake(endpoint).then(() => run.stopping() && result.resolve([])); // A stop may cancel the pass.
     return await run.waitFor(result.promise);
   }
 
-  #pause(run: Run, scope: Scope): Promise<void> {
-    return run.sleep(Math.max(0, Math.ceil((this.#nextAt.get(scope) ?? -Infinity) - this.d.clock())));
-  }
-
-  async #run(run: Run, scope: Scope): Promise<void> {
-    if (scope === "all" && this.#requests.size > 0) await this.#pause(run, scope);
-    const ids = scope === "all" ? [...this.#requests.keys()] : this.#requests.has(scope) ? [scope] : [];
-    if (ids.length === 0) return;
-    const requests = new Map(ids.map((id) => [id, this.#requests.get(id)!])), began = this.d.clock();
-    for (const id of ids) this.#requests.delete(id);
+  async #run(run: Run, endpoint: EndpointId): Promise<void> {
+    const request = this.#requests.get(endpoint), began = this.d.clock();
+    if (request === undefined) return;
+    this.#requests.delete(endpoint);
     const share = Math.max(MIN_ROWS_OF_ENDPOINT, Math.floor(fitted(MAX_ROWS, this.d) / this.running()));
-    await this.#scan(run, requests, Math.min(MAX_ROWS_OF_ENDPOINT, share))
-      .catch((error) => requests.forEach(({ result }) => result.reject(error)));
+    await this.#scan(run, endpoint, request.row, Math.min(MAX_ROWS_OF_ENDPOINT, share))
+      .then(request.result.resolve, request.result.reject);
     for (const [other, at] of this.#nextAt) if (at <= began) this.#nextAt.delete(other);
     this.#nextAt.set(
-      scope,
+      endpoint,
       this.d.clock() + Math.max(MIN_PAUSE_MS, (this.d.clock() - began) * PAUSE_PER_PASS),
     );
   }
 
-  async #scan(run: Run, open: Map<EndpointId, Request>, maxRows: number): Promise<void> {
-    for await (const { key, value: job } of futureJobs(this.d, [...open.keys()])) {
+  async #scan(run: Run, endpoint: EndpointId, row: CatchUpRow, maxRows: number): Promise<Key<Job>[]> {
+    const found: { key: Key<Job>; tried: number; event: EventKey }[] = [];
+    for await (const { key, value: job } of futureJobs(this.d, endpoint)) {
       if (run.checkpoint()) break;
-      const request = job.kind === "deliver" ? open.get(job.endpoint) : undefined;
-      if (job.kind !== "deliver" || request === undefined) continue;
-      const [first] = coveredItems(request.row, key as Key<Job>, job, this.d.now());
+      const [first] = coveredItems(row, key, job, this.d.now());
       if (first === undefined) continue;
       const { early_attempts: tried = 0, event } = first.item;
-      if (request.found.push({ key: key as Key<Job>, tried, event }) < maxRows) continue;
-      respond(request);
-      open.delete(job.endpoint);
-      if (open.size === 0) return;
+      if (found.push({ key, tried, event }) >= maxRows) break;
     }
-    open.forEach(respond);
+    return found.sort((a, b) => b.tried - a.tried || (a.event < b.event ? 1 : -1)).map(({ key }) => key);
   }
-}
-
-function respond({ found, result }: Request): void {
-  found.sort((a, b) => b.tried - a.tried || (a.event < b.event ? 1 : -1));
-  result.resolve(found.map(({ key }) => key));
 }

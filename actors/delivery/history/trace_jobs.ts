@@ -83,7 +83,6 @@ export async function lookThroughJobs(
     }
     return true;
   };
-  const hasQueues = d.jobs.layout() === "queues";
   const scanEndpoints = async (some: readonly Target[]): Promise<void> => {
     for (const target of some) {
       const { id, max_per_second: rate } = target.row;
@@ -97,8 +96,8 @@ export async function lookThroughJobs(
   const missing = targets.filter(({ row }) =>
     !found.deliver.has(row.id) && !found.parked.has(row.id) && filtered(event, row) === null
   );
-  if (!hasQueues && targets.length > 0 || missing.length > 0 && found.fanout === null) {
-    const isComplete = await scan(fanoutJobsSince(d, event.at), () => hasQueues && found.fanout !== null);
+  if (missing.length > 0 && found.fanout === null) {
+    const isComplete = await scan(fanoutJobsSince(d, event.at), () => found.fanout !== null);
     // A claim may have ended meanwhile, and left the delivery in a queue.
     if (found.fanout === null) await scanEndpoints(missing.filter(({ row }) => !found.unsure.has(row.id)));
     if (!isComplete) { for (const { row } of targets) found.unsure.add(row.id); }

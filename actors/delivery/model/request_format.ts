@@ -36,7 +36,7 @@ export const settingSpellings = (row: EndpointRow): string[] => [
   ...row.auth === undefined ? [] : ["Authorization"],
 ];
 
-/** The same for a past attempt. Release 0.12.0, the first to store `url_hash`, spelled HTTP headers but did not store how. */
+/** The same for a past attempt. One with `url_hash` had spelled HTTP headers, even if its exchange does not say how. */
 export const spellingsOfAttempt = (
   row: EndpointRow,
   attempt: AttemptRow,

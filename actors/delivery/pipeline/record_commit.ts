@@ -28,7 +28,7 @@ import {
 import { scheduledAttemptOfItem } from "../attempts/early_budget.ts";
 import { AWAY_AFTER_MS, withReturn } from "../attempts/returns.ts";
 import { firstWrites } from "../attempts/first_attempts.ts";
-import { type FailureIndexDeps, indexedAttemptWrites } from "../attempts/failure_index.ts";
+import { indexedAttemptWrites } from "../attempts/failure_index.ts";
 import { lateWrites } from "../attempts/late_writes.ts";
 import type { OptInDeps } from "../endpoints/svix_events.ts";
 import type { Delivery, Failed, OpenClaim, Recorded, Result } from "../model/delivery.ts";
@@ -62,7 +62,7 @@ import {
 } from "../../../lib/store/rows/troubles.ts";
 import { begunWrites } from "../endpoints/resolved_incidents.ts";
 
-export interface RecordCommitDeps extends RecordJobsDeps, FailureIndexDeps {
+export interface RecordCommitDeps extends RecordJobsDeps {
   kv: Kv;
   directory: OptInDeps["directory"];
   horizon(): number;

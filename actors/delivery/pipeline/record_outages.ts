@@ -23,7 +23,7 @@ export class RecordOutages {
   add(endpoint: EndpointId, before: HealthRow, after: HealthRow): void {
     const was = outageSince(before), is = outageSince(after);
     if (after.failing_since !== null) this.mayNeedProbe.add(endpoint);
-    // A release before 0.9.0 writes no row for the outages that it counts.
+    // A health row without a current `streak` may count an outage that has no row.
     const isUnwritten = before.streak?.since !== before.failing_since;
     const since = after.failing_since === null
       ? (isUnwritten ? was : null)

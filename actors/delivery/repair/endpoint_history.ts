@@ -1,7 +1,7 @@
 /**
  * What an endpoint's audit trail says about a past event. A delivery that was never attempted has no row, so only the
- * endpoint's settings at that time tell whether it was matched. Every release has audited each edit, and since 0.12.0
- * the audit row also says what the edit did to matching.
+ * endpoint's settings at that time tell whether it was matched. Each edit has an audit row, which may
+ * also say what the edit did to matching.
  */
 import { PREFIX, ulidFloor } from "../../../lib/ids.ts";
 import { DAY_MS, MINUTE_MS } from "../../../lib/limits.ts";

@@ -3,7 +3,7 @@ import * as z from "zod";
 
 /** Why the store cannot tell whether a delivery without a result and without a job should be sent. */
 export const DOUBTS = {
-  // Every edit under a release before 0.12.0 counts as such a change.
+  // An edit whose audit row does not say what it changed counts as such a change.
   rules_changed: "the rules that choose the endpoint's events may have changed since the event",
   disabled: "the endpoint may have been disabled when the event occurred",
   cancelled: "deliveries to the endpoint were cancelled or skipped since, perhaps including this one",

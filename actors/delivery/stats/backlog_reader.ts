@@ -64,7 +64,7 @@ export class BacklogReader {
    * of all.
    */
   async read(endpoints?: EndpointId | readonly EndpointId[]): Promise<Backlog> {
-    if (endpoints === undefined || this.d.jobs.layout() !== "queues") {
+    if (endpoints === undefined) {
       this.#waiters++;
       return await this.#all.read().finally(() => this.#waiters--);
     }
@@ -140,7 +140,7 @@ export class BacklogReader {
 
   /** @param maxRows absent: the scan is paced */
   async #countExcept(skipped: readonly EndpointId[], maxRows = Infinity): Promise<Backlog> {
-    const tally: Tally = new Map(), hasQueues = this.d.jobs.layout() === "queues";
+    const tally: Tally = new Map();
     const kv = maxRows === Infinity ? pacedScan(this.d, COUNT_REST_MS) : this.d.kv;
     const counted = await countBacklog(kv, this.d.now(), rowsOfAll(kv, { skipped, tally, maxRows }));
     for (const endpoint of new Set(this.#kept.keys()).difference(new Set(skipped))) {
@@ -148,7 +148,7 @@ export class BacklogReader {
     }
     for (const [endpoint, { rows, last: sentinel }] of tally) {
       const until = this.d.clock() + Math.min(MAX_KEPT_MS, rows * KEPT_MS_PER_ROW);
-      if (hasQueues && rows >= KEPT_FROM_ROWS) this.#kept.set(endpoint, { counted, until, sentinel });
+      if (rows >= KEPT_FROM_ROWS) this.#kept.set(endpoint, { counted, until, sentinel });
     }
     return counted;
   }

@@ -21,7 +21,7 @@ import { request } from "../pipeline/request.ts";
 import { addressesOf, exchangeId } from "../model/exchange.ts";
 import { formatOf } from "../model/request_format.ts";
 import type { Exchanges } from "../attempts/responses/exchange_store.ts";
-import { type FailureIndexDeps, indexedAttemptWrites } from "../attempts/failure_index.ts";
+import { indexedAttemptWrites } from "../attempts/failure_index.ts";
 import { indexWrites } from "../../../lib/store/events/event_index.ts";
 import { eventWrites } from "../../../lib/store/events/event_store.ts";
 import { isUnverified } from "../../../lib/store/rows/endpoints.ts";
@@ -30,7 +30,6 @@ import { eventFor } from "../model/event_request.ts";
 import { rankAt } from "../../../lib/events/payload_versions.ts";
 
 export interface TestDeps extends
-  FailureIndexDeps,
   Pick<
     DeliverDeps,
     "directory" | "secrets" | "sources" | "http" | "userAgent" | "now" | "signingTime" | "versionList"

@@ -11,7 +11,7 @@ import { skipDamaged } from "../../../lib/store/damage/damaged_row.ts";
 import type { SelectedEndpoint } from "../../accounts/endpoints/status_facts.ts";
 import { incidentOf } from "../../delivery/endpoints/alert_notices.ts";
 import { throttledUntil } from "../../delivery/endpoints/throttle.ts";
-import type { Scoped, SurveyDeps } from "../deps.ts";
+import type { Scoped } from "../deps.ts";
 import { lastFailure } from "../last_failure.ts";
 import type { Unit } from "../../../lib/store/commit/committer.ts";
 
@@ -48,19 +48,6 @@ export const belongsInIndex = (row: EndpointRow, health: HealthRow | null, now: 
   row.deleted_at === null &&
   (Boolean(health?.consecutive_failures) || !row.enabled || row.degraded !== undefined ||
     Boolean(incidentOf(row)) || throttledUntil(row, now) !== null);
-
-/** Releases before 0.13.0 write no entries. Until the index has been built after the last of them, a scan finds the rest. */
-export async function unindexed({ kv, now, schema }: SurveyDeps): Promise<EndpointId[]> {
-  if (schema?.isMigrated("troubles_indexed") !== false) return [];
-  const ids: EndpointId[] = [], options = { batchSize: BULK_ROWS };
-  for await (const { key, value } of kv.list({ prefix: endpointKeys.healths() }, options)) {
-    if (value.consecutive_failures > 0) ids.push(key[1] as EndpointId);
-  }
-  for await (const { value } of kv.list({ prefix: endpointKeys.endpoints() }, options)) {
-    if (belongsInIndex(value, null, now())) ids.push(value.id);
-  }
-  return ids;
-}
 
 export interface Candidate extends SelectedEndpoint {
   suspended: boolean;

@@ -18,7 +18,7 @@ import { lookUpEach, readById, type TenantEndpoints } from "./candidates.ts";
 
 export interface GivenUp {
   events: Map<EndpointId, number>;
-  /** False: a count is an estimate, or some are missing, because releases before 0.13.0 named only 100 endpoints an hour. */
+  /** False: a count is an estimate, or some are missing, because an hour's row names only 100 endpoints. */
   complete: boolean;
   /** They store what had to be looked up. */
   repairs: Unit[];

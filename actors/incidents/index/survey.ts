@@ -23,7 +23,6 @@ import {
   readCandidates,
   readEntries,
   type TenantEndpoints,
-  unindexed,
 } from "./candidates.ts";
 import { type GivenUp, givenUpIn } from "./given_up.ts";
 
@@ -56,13 +55,12 @@ const ENDPOINTS_PER_STEP = BULK_READS * MAX_GET_MANY_KEYS;
 export async function survey(d: SurveyDeps, { scope }: Scoped, sources: SurveySources): Promise<Survey> {
   const { counted, own } = sources;
   // Entries are read before the rows that they describe, so a repair's check fails after any later failure.
-  const [entries, givenUp, others] = await Promise.all([
+  const [entries, givenUp] = await Promise.all([
     readEntries(d.kv, own),
     givenUpIn(d, scope, own),
-    own ?? unindexed(d),
   ]);
   const ids = own ??
-    [...new Set([...entries.keys(), ...counted.endpoints.keys(), ...givenUp.events.keys(), ...others])];
+    [...new Set([...entries.keys(), ...counted.endpoints.keys(), ...givenUp.events.keys()])];
   const surveyed: Surveyed[] = [];
   for (let i = 0; i < ids.length; i += ENDPOINTS_PER_STEP) {
     const candidates = await readCandidates(d.kv, scope, ids.slice(i, i + ENDPOINTS_PER_STEP));

@@ -34,7 +34,7 @@ const OPT_IN = "Only for endpoints of a partner or the platform, and not include
 /** What every `endpoint.*` event says: the endpoint, and the host of its URL. Users of the Svix API also get their ids. */
 const endpoint = { webhook_id: id("whk"), host: z.string(), ...svixIds.partial().shape };
 const ENDPOINT = { webhook_id: WEBHOOK, host: "hooks.example.com" };
-/** One of the events that the endpoint has not received. Releases before 0.15.0 did not name it. */
+/** One of the events that the endpoint has not received. A stored event may lack it. */
 const affected = { event_id: eventId.optional(), event_type: z.string().optional() };
 const AFFECTED = { event_id: "evt_01JD8T4Y0Z3M5Q7R9S1V2W4X73", event_type: "invoice.paid" };
 const SINCE = "2026-10-02T08:15:02.417Z";

@@ -177,7 +177,11 @@ const REPLACED: Record<string, [Shape, unknown]> = {
 const KEPT_AND_LEFT_OUT: Record<string, Shape> = {
   tenant: object({ id: string, policy: object({ retention: object({ events_days: number }) }) }),
   endpoint: object({ id: string, url: string, events: arrayOf(string), created_at: number }),
-  ev: (value, key) => typeof eventRowOf(key[1] as EventKey, value)!.type === "string",
+  // An object is no damage: a migration has yet to read it.
+  ev: (value, key) =>
+    value instanceof Uint8Array
+      ? eventRowOf(key[1] as EventKey, value) !== null
+      : object({ type: string })(value, key),
   ev_chunk: (value) => value instanceof Uint8Array,
   tenant_deletion: object({ requested_at: number }),
 };

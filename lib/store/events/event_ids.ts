@@ -10,7 +10,7 @@
  *
  *   ["ev_id", "evt_01K6…X"]                                      "01K6…E"
  *
- * Up to release 0.3.0 a producer's id looked like `evt_…` and went out itself. Such an event keeps it: the event's
+ * An early event may have gone out under its producer's id, which looks like `evt_…`. It keeps that id: the event's
  * row holds it, and there is no `ev_given` row.
  */
 import { invalidRequest } from "../../errors.ts";

@@ -5,8 +5,8 @@
  *   ["ev_tenant",  "ten_1", "01K6…A"]   '{"keys":"…","types":["order.paid"],"owners":["order-7","order-8"],…'
  *   ["ev_partner", "ptn_1", "01K6…A"]   the same text
  *
- * Both keys end alike, so retention that finds one row can name the other. Release 0.1.0 wrote a row for each
- * event. Such rows are read, too.
+ * Both keys end alike, so retention that finds one row can name the other. A row may also be an object
+ * that names one event.
  */
 import { channelChars } from "../../events/channels.ts";
 import type { EventKey, TenantId } from "../../ids.ts";

@@ -8,7 +8,7 @@
  *     2   kind by its place in `EVENT_SOURCES`
  *         + 8: the owner is the identity and left out
  *         + 16: `at` is stored, as it differs from the key's time
- *         + 32: its producer gave it an id, which is in a row of its own. Release 0.3.0 reads past this
+ *         + 32: its producer gave it an id, which is in a row of its own.
  *         + 64: it has channels
  *         + 128: it has a raw type
  *     3   body: 0 erased, 1 in chunk rows or compressed, 2 the envelope
@@ -249,20 +249,16 @@ const encoder = new TextEncoder();
 // --- Reading -----------------------------------------------------------------------------------------
 
 /**
- * Reads the value under an event's key. Null stays null. Release 0.1.0 stored the fields as an object, which
- * is taken as it is.
- * @throws InvariantError for a form of a later release. Nothing is guessed about what was signed (O3).
+ * Reads the value under an event's key. Null stays null.
+ * @throws InvariantError for a form of another release. Nothing is guessed about what was signed (O3).
  */
 export function eventRowOf(key: EventKey, value: unknown): StoredRow | null {
   if (value === null) return null;
-  if (value instanceof Uint8Array) return new PackedRow(key, value);
-  const row = value as EventRow;
-  const { body } = row, chunks = typeof body === "number" ? body : 0;
-  const bodyBytes = typeof body === "number" ? chunks * MAX_CHUNK_BYTES : body?.length ?? 0;
-  return { ...row, erased: body === null, chunks, bodyBytes, join: concatBytes };
+  invariant(value instanceof Uint8Array, KNOWN_FORM);
+  return new PackedRow(key, value);
 }
 
-const KNOWN_FORM = "O3 (the form of an event row is one of this release or an earlier one)";
+const KNOWN_FORM = "O3 (the form of an event row is one that this release reads)";
 const WHOLE_ROW = "O3 (an event row has all of its fields)";
 
 class PackedRow implements StoredRow {

@@ -3,7 +3,7 @@
  *
  *   ["event_type", "platform", "order.paid"]                     { name, description, schema, example, … }
  *
- * From store format 4, a type that is too large for that, or has a number that a double would change, is JSON
+ * A type that is too large for that, or has a number that a double would change, is JSON
  * text in chunks. One commit writes the row and its chunks.
  *
  *   ["event_type", "platform", "push"]                           { name, description, chunks: { schema: 2, … }, … }

@@ -93,7 +93,7 @@ export function without(row: UsageRow, event: EventKey, bytes: number): UsageRow
   return { ...row, parts: row.parts.map(([start, sum], i) => [start, i === index ? sum - bytes : sum]) };
 }
 
-/** What the events of an index row take. A row of 0.3.0 or before does not say it. Then up to ten of its events are looked at. */
+/** What the events of an index row take. Where the row does not say it, up to ten of its events are looked at. */
 async function bytesIn(kv: Kv, position: EventKey, value: EventIndex): Promise<number> {
   const said = typeof value === "string" ? (JSON.parse(value) as { bytes?: number }).bytes : undefined;
   if (said !== undefined) return said;

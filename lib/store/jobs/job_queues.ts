@@ -1,5 +1,5 @@
 /**
- * The queues of an endpoint. From store format 8 on, a Deliver job waits in one of them until it is claimed:
+ * The queues of an endpoint. A Deliver job waits in one of them until it is claimed:
  *
  *   ["job", "whk_1", 1790000300000, "01K6…"]            a retry
  *   ["job", "whk_1/deferred", 1790000020000, "01K6…"]   deliveries that found their lane full
@@ -11,9 +11,6 @@
 import type { EndpointId } from "../../ids.ts";
 import type { KvKey } from "../key.ts";
 import { type DeliverJob, isLow, isRetry, isUrgent, type QueueName } from "../rows/jobs.ts";
-
-/** Where unclaimed Deliver jobs are. `moving`: those from before format 8 may still be in the shards. */
-export type JobLayout = "moving" | "queues";
 
 export function queueOf({ endpoint, items, early, cancelled }: DeliverJob): QueueName {
   if (cancelled) return `${endpoint}/cancelled`;

@@ -13,7 +13,7 @@ import { type KvKey, type Prefix, within } from "../key.ts";
 import { type Kv, type KvEntry, setRow, type Write } from "../kv.ts";
 import { type DeliverJob, type Job, jobKeys, MAX_ITEMS_PER_JOB } from "../rows/jobs.ts";
 import { MINUTE_MS, SECOND_MS, VISIBILITY_MS } from "../../limits.ts";
-import { type JobLayout, queueOf } from "./job_queues.ts";
+import { queueOf } from "./job_queues.ts";
 
 /** A job that this instance works on. `versionstamp` proves that the claim is still ours. */
 export interface Claim<J extends Job = Job> {
@@ -37,7 +37,6 @@ export interface JobRow {
 export interface Jobs {
   readonly instance: string;
   readonly shards: number;
-  layout(): JobLayout;
   /** Where the Deliver rows of an endpoint are that are in no queue. Rows of others are there, too. */
   shardOf(endpoint: EndpointId): number;
   /**
@@ -65,8 +64,6 @@ export interface JobsDeps {
   instance: string;
   shards: number;
   doorbell: boolean;
-  /** The default is `queues`. */
-  layout?(): JobLayout;
 }
 
 /** A new wake-up is due within this time, and is then merged. So wake-ups do not pile up with a backlog. */
@@ -82,7 +79,6 @@ export function hashOf(name: string): number {
 }
 
 export function makeJobs(deps: JobsDeps): Jobs {
-  const { layout = () => "queues" } = deps;
   const rung = new Set<number>();
   /** By shard: a due time before which nothing was found, and when that was last looked for, both Unix ms. */
   const heads = new Map<number | "wakeups", { from: number; lookedAt: number }>();
@@ -148,7 +144,6 @@ export function makeJobs(deps: JobsDeps): Jobs {
     head: (kv, shard, limit) => head(kv, shard, jobKeys.jobsOfShard(shard), limit),
     wakeups: (kv, limit) => head(kv, "wakeups", jobKeys.wakeups(), limit),
     wakeup,
-    layout,
     instance: deps.instance,
     shards: deps.shards,
     shardOf,

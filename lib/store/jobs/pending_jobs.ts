@@ -3,7 +3,7 @@
  * deletions and the repair. It hides where jobs are stored (`job_queues.ts`).
  *
  * An endpoint's Deliver jobs are in its queues, and in its shard while they are claimed. Claims are bounded by the
- * instances' memory, so no read for an endpoint grows with a neighbour's backlog, once the layout is `queues`.
+ * instances' memory, so no read for an endpoint grows with a neighbour's backlog.
  *
  * A scan is no snapshot. Ranges come in the order in which jobs move between them, and each is read when it is iterated.
  */
@@ -17,17 +17,16 @@ import { type DeadLetter, type DeliverJob, type Job, jobKeys } from "../rows/job
 
 export interface PendingDeps {
   kv: Kv;
-  jobs: Pick<Jobs, "shards" | "shardOf" | "layout">;
+  jobs: Pick<Jobs, "shards" | "shardOf">;
   now(): number;
 }
 
-/** A range of job rows. A shard or a partner also has rows of other endpoints, which the caller leaves out. */
+/** A range of job rows. A shard also has rows of other endpoints, which the caller leaves out. */
 export type JobRange = AsyncIterable<KvEntry<Job>>;
 
-/** An endpoint, with the partner whose suspension parks its deliveries. */
+/** An endpoint, as the delivery's `Target` has it. */
 export interface Recipient {
   row: { id: EndpointId };
-  partner: PartnerId | null;
 }
 
 interface Bounds {
@@ -61,7 +60,6 @@ export const queuesOf = (endpoint: EndpointId): Bounds => ({
 /** The rows of a shard that may be Deliver jobs. */
 async function* deliverJobsOfShard(d: PendingDeps, shard: number): JobRange {
   const prefix = jobKeys.jobsOfShard(shard);
-  if (d.jobs.layout() !== "queues") return yield* read(d.kv, { prefix });
   const head = await Array.fromAsync(d.kv.list({ prefix }, { limit: OVERDUE_ROWS }));
   yield* head;
   if (head.length < OVERDUE_ROWS) return;
@@ -72,7 +70,7 @@ async function* deliverJobsOfShard(d: PendingDeps, shard: number): JobRange {
 /** Where the claims of a shard begin, if `key` is an overdue row of it and no backlog of Deliver jobs can follow. */
 export function pastOverdue(d: PendingDeps, key: KvKey): Bound<Job> | null {
   const from = d.now() + 1, shard = key[1];
-  const maySkip = typeof shard === "number" && d.jobs.layout() === "queues" && dueOf(key) < from;
+  const maySkip = typeof shard === "number" && dueOf(key) < from;
   return maySkip ? within(jobKeys.jobsOfShard(shard), from) : null;
 }
 
@@ -111,22 +109,14 @@ export async function* allParked(kv: Kv, skipped: ReadonlySet<unknown>): JobRang
   }
 }
 
-/** Before format 8, the deliveries of a suspended partner were parked under the partner. */
-export const holdersOf = (recipients: readonly Recipient[]): (EndpointId | PartnerId)[] => [
-  ...new Set(recipients.flatMap(({ partner }) => partner ?? [])),
-  ...recipients.map(({ row }) => row.id),
-];
-
 export const parkedJobs = (d: Pick<PendingDeps, "kv">, recipients: readonly Recipient[]): JobRange[] =>
-  holdersOf(recipients).map((holder) => parkedUnder(d.kv, holder));
+  recipients.map(({ row }) => parkedUnder(d.kv, row.id));
 
 /** A parked row holds one delivery, and its id begins with the event's key. */
 export async function isParked(kv: Kv, recipient: Recipient, event: EventKey): Promise<boolean> {
-  for (const prefix of holdersOf([recipient]).map(jobKeys.parkedOf)) {
-    const rows = read(kv, { start: within(prefix, event), end: within(prefix, `${event}~`) });
-    for await (const { value } of rows) if (value.endpoint === recipient.row.id) return true;
-  }
-  return false;
+  const prefix = jobKeys.parkedOf(recipient.row.id);
+  const range = { start: within(prefix, event), end: within(prefix, `${event}~`) };
+  return (await Array.fromAsync(kv.list(range, { limit: 1 }))).length > 0;
 }
 
 /** All Deliver jobs of the endpoints, except dead letters. */
@@ -175,12 +165,9 @@ export async function* queuedJobsSince(kv: Kv, endpoint: EndpointId, since: numb
   yield* inTurns(kv, queues, since - SKEW_MS, page);
 }
 
-/** The endpoints' jobs that are not due yet. */
-export async function* futureJobs(d: PendingDeps, endpoints: readonly EndpointId[], page = PAGE): JobRange {
-  const shards = d.jobs.layout() === "queues" ? [] : shardsOf(d, endpoints); // they hold only claims then
-  yield* inTurns(d.kv, shards.map(jobKeys.jobsOfShard), d.now() + 1);
-  for (const endpoint of endpoints) yield* queuedJobsSince(d.kv, endpoint, d.now(), page);
-}
+/** The endpoint's jobs that are not due yet. */
+export const futureJobs = (d: PendingDeps, endpoint: EndpointId, page = PAGE): JobRange =>
+  queuedJobsSince(d.kv, endpoint, d.now(), page);
 
 async function* inTurns(kv: Kv, prefixes: readonly Prefix<Job>[], from: number, page = PAGE): JobRange {
   const open = new Set(prefixes.map((prefix) => read(kv, { prefix, start: within(prefix, from) }, page)));

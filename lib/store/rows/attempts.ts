@@ -95,7 +95,7 @@ export const attemptRow = z.object({
   next_attempt_at: ms.nullable(),
   created_at: ms,
   exchange: attemptExchange.optional(),
-  /** Of the URL that was called (`actors/delivery/attempts/called_urls.ts`). Since 0.12.0. */
+  /** Of the URL that was called (`actors/delivery/attempts/called_urls.ts`). */
   url_hash: z.string().optional(),
   /** The endpoint's columns of these names, when the attempt was made. */
   body: z.literal("data").optional(),

@@ -30,8 +30,7 @@ export const fieldChange = z.object({
 export type FieldChange = z.infer<typeof fieldChange>;
 
 /**
- * Stored once, under the narrowest scope of its audit row, so it is deleted with its tenant. It is a row of its own
- * because releases up to 0.11.0 show customers every field of an audit row (U1).
+ * Stored once, under the narrowest scope of its audit row, so it is deleted with its tenant.
  */
 export const auditDetail = z.object({ actor, changes: z.array(fieldChange) });
 export type AuditDetail = z.infer<typeof auditDetail>;

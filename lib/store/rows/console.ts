@@ -31,13 +31,13 @@ export const sessionRow = z.object({
     actor: actor.optional(),
     /** It ends with the grant of its link. */
     has_grant: z.literal(true).optional(),
-    /** The hash of the used link that it came from. Absent up to release 0.7.0. */
+    /** The hash of the used link that it came from. */
     link_hash: z.string().optional(),
     appearance: appearance.optional(),
   }).nullable(),
   created_at: ms,
   expires_at: ms,
-  /** The signing secrets that it may see again (`new_secrets.ts`), newest first. Release 0.12.0 ignores them. */
+  /** The signing secrets that it may see again (`new_secrets.ts`), newest first. */
   new_secrets: z.array(z.object({ digest: z.string(), until: ms })).optional(),
 });
 export type SessionRow = z.infer<typeof sessionRow>;
@@ -45,7 +45,7 @@ export type SessionRow = z.infer<typeof sessionRow>;
 /** A person, or a platform key. */
 export type OperatorId = Id<"person"> | Id<"key">;
 
-/** The console sessions of one operator, from format 8. Deleting a person's row also ends the person's portal links. */
+/** The console sessions of one operator. Deleting a person's row also ends the person's portal links. */
 export const signInRow = z.object({
   id: id<OperatorId>(),
   /** As in the operator's sessions and links. A person's is `psn_….<ULID>`, and differs each time the row is created. */
@@ -99,7 +99,7 @@ export const portalLinkRow = z.object({
   feature_flags: z.array(z.string()).optional(),
   created_at: ms,
   expires_at: ms,
-  /** Its user and its creator, for the audit log. Absent up to release 0.11.0. */
+  /** Its user and its creator, for the audit log. */
   actor: actor.optional(),
   /** It has a grant (`actors/accounts/portal/grants.ts`), and its sessions do not outlast `expires_at`. */
   ends_session: z.literal(true).optional(),
@@ -137,14 +137,14 @@ export const hourRow = z.object({
   latency: z.array(z.int().nonnegative()),
   /**
    * Attempts by minute: those that succeeded and those that failed in the first minute, then those of the second,
-   * and so on. Absent up to release 0.3.0.
+   * and so on.
    */
   minutes: z.array(z.int().nonnegative()).optional(),
-  /** `latency` again, for each five minutes. Absent up to release 0.8.0. */
+  /** `latency` again, for each five minutes. */
   latencies: z.array(z.array(z.int().nonnegative())).optional(),
   /** Waiting deliveries by minute. Null: no sample. Only in the rows of the backlog sampler, which count no attempts. */
   backlog: z.array(z.int().nonnegative().nullable()).optional(),
-  /** A sum of rows may name a type several times. Absent up to release 0.11.0. */
+  /** A sum of rows may name a type several times. */
   types: z.array(typeCounts).optional(),
   /** Whose deliveries ran out of attempts, with their number. Of more than 100 endpoints some are left out. */
   given_up: z.record(id<EndpointId>(), z.int().positive()).optional(),

@@ -26,11 +26,10 @@ import type { OwnerRef, Producer } from "./owners.ts";
 import type { ScopeName } from "./tenants.ts";
 
 /**
- * An event, as `eventRowOf` reads it. It is stored as bytes (`events/event_row.ts`); release 0.1.0 stored
- * this object.
+ * An event, as `eventRowOf` reads it. It is stored as bytes (`events/event_row.ts`).
  *
  * - `id` is what receivers know the event by. It is there only when it is not `evt_` and the key: when it was
- *   computed, when it has the shape of Svix's API (`messageIdOfKey`), or when a producer gave it to release 0.3.0 or an earlier one.
+ *   computed, when it has the shape of Svix's API (`messageIdOfKey`), or when the event went out under its producer's id.
  * - `given`: its producer gave it an id, which an `ev_given` row holds.
  * - `body` is the envelope's bytes (O3) with any extras (`events/payload/extras.ts`), or the number of `ev_chunk` rows that hold them. Null: the payload
  *   was erased.
@@ -73,7 +72,7 @@ export type EventAlias = z.infer<typeof eventAlias>;
 /** The id that its producer gave an event. */
 export const eventGiven = id<GivenId>();
 
-/** Names one event: a platform event without a tenant, or an event of release 0.1.0. */
+/** Names one event: a platform event without a tenant, or an event that is in no block. */
 export const eventIndexRow = z.object({
   type: z.string(),
   identity: id<IdentityId>().nullable(),
@@ -100,7 +99,7 @@ export const eventBlock = z.object({
   channels: z.array(z.string()).min(1).optional(),
   /** The same for an event's `item_types`. */
   item_types: z.array(z.string()).min(1).optional(),
-  /** What the events take in the store together. Up to 0.3.0 a block did not say it. */
+  /** What the events take in the store together. */
   bytes: z.int().positive().optional(),
 });
 export type EventBlock = z.infer<typeof eventBlock>;
@@ -167,7 +166,7 @@ export const eventKeys = {
     tenant: TenantId,
   ): Prefix<EventAlias> => ["ev_alias", id, kind, tenant],
   eventGiven: (key: EventKey): Key<GivenId> => ["ev_given", key],
-  /** An event by its computed id, if its alias row holds its producer's id. Needs store format 9. */
+  /** An event by its computed id, if its alias row holds its producer's id. */
   eventOfId: (id: EventId): Key<EventKey> => ["ev_id", id],
   /**
    * The event that a request under an idempotency key created, written in the event's commit. It counts for

@@ -39,11 +39,11 @@ export const outboxRow = z.object({
   refused: z.object({ count: z.int().nonnegative(), events: z.array(refusedEvent) }),
   /** Why nothing goes on: `connection_refused`, `not_installed`, `permission_denied`, … */
   fault: z.string().nullable(),
-  /** Version of the outbox SQL. Relays before 0.6.0 report none. */
+  /** Version of the outbox SQL. */
   sql_version: z.int().positive().optional(),
   /** No relay has read yet what waits there. */
   unseen: z.literal(true).optional(),
-  /** With the first and the last time that a relay read it at this address. Relays before 0.13.0 report none. */
+  /** With the first and the last time that a relay read it at this address. */
   identity: outboxIdentity.extend({ first_at: ms, last_at: ms }).optional(),
   told_at: ms,
 });

@@ -1,5 +1,5 @@
 /**
- * Payload versions: the installation's list, and the pins in an endpoint's row. Both need store format 9.
+ * Payload versions: the installation's list, and the pins in an endpoint's row.
  *
  *   ["payload_versions"]    { versions: [{ name: "2026-04", rank: 1 }, { name: "2026-10", rank: 2 }], last_rank: 2 }
  *   ["endpoint", "whk_1"]   { payload_pins: [{ name: "2026-10", rank: 2, from: 1790000000000 }], … }

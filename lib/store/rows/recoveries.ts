@@ -24,13 +24,13 @@ export const recoveryRow = z.object({
   /** Events that occurred from `since` (null: the first there is) and before `until`. */
   since: ms.nullable(),
   until: ms,
-  /** The two times are those of a failed attempt, however old its event is. Needs store format 8. */
+  /** The two times are those of a failed attempt, however old its event is. */
   by_attempts: z.literal(true).optional(),
   /** A resend started it. It leaves out the retries that are due, or that a catch-up sends. */
   resend: z.literal(true).optional(),
   /**
    * It sends the stored events of this status instead of the losses. Their count is not repeated, and is a lower bound
-   * unless it is `exact`. Needs store format 8.
+   * unless it is `exact`.
    */
   stored: z.object({ status: storedSelector, count: z.int().nonnegative(), exact: z.boolean() }).optional(),
   state: recoveryState,

@@ -30,7 +30,7 @@ export interface ResolvedIncident extends Pick<BegunIncident, "since"> {
   status: "failing" | "degraded";
   /** The types that were the last to fail. None: the incident was not about certain types. */
   types: string[];
-  /** Its events waited too long. It has no `failure` then, and needs store format 10. */
+  /** Its events waited too long. It has no `failure` then. */
   delay?: DelayCause;
   ended_at: number;
 }

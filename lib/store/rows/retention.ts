@@ -21,7 +21,7 @@ const overdueRange = retentionCursor.extend({
 });
 export type OverdueRange = z.infer<typeof overdueRange>;
 
-/** Release 0.11.0 ignores or drops the optional fields. The next pass then finds the same ranges again (U1). */
+/** Without the optional fields, the next pass finds the same ranges again. */
 export const retentionRow = z.object({
   phase: z.enum(["tenants", "platform", "endpoints"]),
   /** The last tenant or endpoint that the pass has visited. */
@@ -57,6 +57,6 @@ export const retentionKeys = {
 export function retentionLagMs(row: RetentionRow | null, now: number): number {
   if (row === null) return 0;
   const { due, overflow = now, backlog = [] } = row;
-  // The first pass of release 0.11.0 was due at 0.
+  // A store's first pass may be due at 0.
   return now - Math.min(now, due || now, overflow, ...backlog.map(({ since }) => since));
 }

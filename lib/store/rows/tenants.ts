@@ -45,7 +45,7 @@ export const policy = z.object({
 export type Policy = z.infer<typeof policy>;
 
 /**
- * Releases up to 0.11.0 store no `delivery_rules`. On a store that 0.12.0 upgraded, their tenants of the Svix API have
+ * A policy may lack `delivery_rules`. Such tenants of the Svix API have
  * Svix's rules. They are recognised by their request format and three other fields, of which one may have changed.
  */
 export function deliveryRulesOf(policy: Policy): DeliveryRules {

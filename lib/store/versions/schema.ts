@@ -168,10 +168,6 @@ export class Schema {
     return reachedAt(this.#row, version);
   }
 
-  isMigrated(_flag: string): boolean {
-    return true;
-  }
-
   get release(): string {
     return this.d.release;
   }

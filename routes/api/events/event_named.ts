@@ -75,7 +75,7 @@ export async function eventNamed(
     await withoutDeletedTenants(kv, found);
   }
   const given = await givenIdsOf(kv, found);
-  // Up to release 0.3.0 a producer's id went out itself.
+  // An early event may have gone out under its producer's id.
   const onWire = [...found].find(([at, row]) => (row.id ?? idOfKey(at)) === id);
   const [at] = onWire ?? [...found.keys()];
   if (at === undefined) throw notFound("event");

@@ -69,7 +69,7 @@ export async function* withPayloads(
     const own = row.event_id === row.id ? null : ulidOfEventId(row.id);
     const sees = (event: StoredRow): boolean => reachesEvent(key, event);
     let events = await loadEvents(kv, own === null ? [] : [own], sees);
-    // A computed id does not hold the event's key, nor did every id up to release 0.3.0.
+    // A computed id does not hold the event's key, nor does a producer's id that went out itself.
     if (events.size === 0) events = await loadEvents(kv, await keysOfIds(kv, [row.id], scope, sees), sees);
     const { body = null, extras } =
       [...events.values()].find(({ owner }) => owner === (row.owner_id ?? "")) ?? {};

@@ -132,7 +132,7 @@ interface Known extends ChartOptions {
 }
 
 async function readChart(c: ConsoleContext, source: Source, options: Known): Promise<ChartProps> {
-  // A daily summary can outlive the hourly rows of release 0.8.0. The empty bars after it are still unknown.
+  // A daily summary can outlive the hourly rows. The empty bars after it are still unknown.
   const knownFrom = Math.min(
     c.now,
     Math.max(options.createdAt, await firstCountedHour(c.services.kv) ?? c.now),

@@ -19,7 +19,7 @@ export async function identify(c: Context, method: string): Promise<Visitor | Re
   if (visitor !== null && mount.preview !== undefined) {
     visitor = await visitorOf(services, await previewSession(services.kv, visitor, mount.preview));
   }
-  // The prefix also tells after the tenant's deletion has removed the row. Tokens from before release 0.8.0 have none.
+  // The prefix also tells after the tenant's deletion has removed the row.
   const wasPortal = Boolean(session?.portal ?? token?.startsWith(PORTAL_SESSION_PREFIX));
   return visitor ?? redirect(await nextStep(c, method === "GET", wasPortal));
 }

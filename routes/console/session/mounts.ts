@@ -2,7 +2,7 @@
  * The start of a URL says which of a browser's sessions it belongs to. The server strips that mount from requests and
  * adds it to links and redirects, so pages only know `/console/…`.
  *
- *   /console/…                 the operator's session, or a portal session from before store format 8
+ *   /console/…                 the operator's session
  *   /console/p/3fa9c1d27b/…    one portal session
  *   /console/preview/ten_…/…   a tenant's portal, seen through the operator's session
  */

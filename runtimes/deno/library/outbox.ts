@@ -89,8 +89,8 @@ export interface Outbox {
    * commit the operation with {@link Outbox.commit}.
    *
    * @throws {OutboxError} `invalid_request` for an unknown type, data its schema refuses or a bad key,
-   * channel, header, version or priority; `tenant_not_found`; `invalid_state` for channels while a release before
-   * 0.8.0 runs on the store, and for headers before 0.13.0.
+   * channel, header, version or priority; `tenant_not_found`; `invalid_state` while the store
+   * belongs to a service before the previous release.
    */
   append(operation: Deno.AtomicOperation, event: OutboxEvent): Promise<AppendedEvent>;
   /**

@@ -1,5 +1,5 @@
 /**
- * U1: a store file moves from an earlier release on Deno to this release on Node, and back. Each time its process is
+ * U1: a store file moves from the previous release on Deno to this release on Node, and back. Each time its process is
  * killed with deliveries pending. The release's code comes out of the repository's history.
  */
 import assert from "node:assert/strict";
@@ -11,14 +11,7 @@ import { jobKeys } from "../../../lib/store/rows/jobs.ts";
 import { hasNode } from "../../../tools/test/nodes.ts";
 import { makeApi, TYPE } from "../process/support/api.ts";
 import { drain } from "../process/support/drain.ts";
-import {
-  type Env,
-  FIRST_KEY,
-  makePlace,
-  type Process,
-  run,
-  startService,
-} from "../process/support/process.ts";
+import { FIRST_KEY, makePlace, type Process, run, startService } from "../process/support/process.ts";
 import {
   checkAll,
   makeTenants,
@@ -28,7 +21,6 @@ import {
 } from "../process/support/publishers.ts";
 import { startReceiver } from "../process/support/receiver.ts";
 import { checkAttempts, noJobsLeft } from "../process/support/store.ts";
-import { freePort } from "../../support/free_port.ts";
 import { eventually } from "../../support/within.ts";
 
 const EVENTS = 100;
@@ -56,22 +48,7 @@ async function keepVersion(path: string, release: string): Promise<void> {
   await kv.set(jobKeys.heartbeat("standby"), { at, started_at: at, release, dead_after: HOUR_MS });
 }
 
-/** The service and a command that writes are refused. A command that only reads is not. */
-async function checkRefused(env: Env, release: string): Promise<void> {
-  const refusal = new RegExp(`release ${release} is running on it.*Stop every instance`);
-  for (const args of [["serve"], ["keys", "create", "--level", "platform", "--name", "second"]]) {
-    const { code, stderr } = await run("pylota-webhooks", { ...env, PM_PORT: String(freePort()) }, args, {
-      runtime: "node",
-    });
-    assert.match(stderr, refusal);
-    assert.equal(code, 1);
-  }
-  const dryRun = ["doctor", "--deep", "--dry-run", "--skip", "dns,endpoints,smtp"];
-  const { stdout } = await run("pylota-webhooks", env, dryRun, { runtime: "node" });
-  assert.match(stdout, /dropped deliveries: none found/);
-}
-
-async function moveToNode(version: string, canShare: boolean): Promise<void> {
+async function moveToNode(version: string): Promise<void> {
   const commit = RELEASES[version]!;
   await findCommit(commit).catch(() =>
     assert.fail(`Cannot test the upgrade: ${commit} is not in this clone. Run: git fetch --unshallow`)
@@ -91,7 +68,7 @@ async function moveToNode(version: string, canShare: boolean): Promise<void> {
 
   await using release = await startRelease();
   const tenants = await makeTenants(call, receiver);
-  await (canShare ? keepVersion(path, version) : checkRefused(place.env, version));
+  await keepVersion(path, version);
 
   async function fillAndKill(service: Process): Promise<Publishers> {
     outage = true;
@@ -119,11 +96,6 @@ async function moveToNode(version: string, canShare: boolean): Promise<void> {
   const sentOnDeno = await fillAndKill(release);
   await using node = await startService(place.env, { runtime: "node" });
   await checkDrained(sentOnDeno, node);
-  if (!canShare) {
-    assert.equal((await node.end("SIGTERM")).code, 0, node.output);
-    await checkAttempts(path);
-    return;
-  }
 
   const sentOnNode = await fillAndKill(node);
   await using releaseAgain = await startRelease();
@@ -133,10 +105,6 @@ async function moveToNode(version: string, canShare: boolean): Promise<void> {
   await checkAttempts(path);
 }
 
-Deno.test("U1: a store that 0.12.0 on Deno left in a kill opens on Node, whole, and drains; and back again", {
+Deno.test("U1: a store that 0.15.0 on Deno left in a kill opens on Node, whole, and drains; and back again", {
   ignore: !hasNode(),
-}, () => moveToNode("0.12.0", true));
-
-Deno.test("U1: Node refuses the store of a running 0.4.0, and drains it right after a kill", {
-  ignore: !hasNode(),
-}, () => moveToNode("0.4.0", false));
+}, () => moveToNode("0.15.0"));

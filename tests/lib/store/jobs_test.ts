@@ -246,7 +246,7 @@ Deno.test("J4: a wake-up is a new row, due with its job, but neither in the past
 });
 
 Deno.test("jobs: many deliveries are split into rows of 20, which share one wake-up", () => {
-  const { jobs } = jobsOf({ layout: () => "queues" }), one = deliver("whk_1");
+  const { jobs } = jobsOf({}), one = deliver("whk_1");
   const items = Array.from({ length: 40 }, (_, attempt) => ({ ...one.items[0]!, attempt }));
   assert.deepEqual(
     rowsIn(deliverWrites(jobs, { endpoint: one.endpoint, items }, NOW)).map(({ value }) => value),

@@ -1,4 +1,4 @@
-/** An object's storage that release 0.11.0 wrote, which is bundled from the repository's history. */
+/** An object's storage that the previous release wrote, which is bundled from the repository's history. */
 import assert from "node:assert/strict";
 import { checkoutOf } from "../../support/checkouts.ts";
 import { RELEASES } from "../../../bench/suite/releases.ts";
@@ -18,14 +18,14 @@ import { refusalOnWorkers, startOnWorkers } from "./support/service.ts";
 
 const EVENTS = 4;
 
-Deno.test("U1: a Workers store of 0.11.0 opens with its events, its keys and its pending deliveries", async () => {
+Deno.test("U1: a Workers store of 0.15.0 opens with its events, its keys and its pending deliveries", async () => {
   let isUp = false;
   await using receiver = startReceiver(() => isUp ? 204 : 503);
   await using place = await makePlace({ PM_ALLOWED_TARGETS: receiver.target, PM_RETRY_SCALE: "0.002" });
   const { env } = place, call = makeApi(env.PM_PORT!, FIRST_KEY);
-  const releasedMain = await checkoutOf(RELEASES["0.11.0"]!) + WORKERS_MAIN;
+  const releasedMain = await checkoutOf(RELEASES["0.15.0"]!) + WORKERS_MAIN;
   await using release = await startOnWorkers(env, releasedMain);
-  assert.equal((await call("GET", "/health")).body.version, "0.11.0");
+  assert.equal((await call("GET", "/health")).body.version, "0.15.0");
   const tenant = await makeTenant(call, "acme");
   receiver.secrets.set("/in", (await makeEndpoint(call, tenant, receiver.url("/in"))).secret);
   const send = (n: number): Promise<Answer> =>
@@ -39,12 +39,11 @@ Deno.test("U1: a Workers store of 0.11.0 opens with its events, its keys and its
   });
   await release.end("SIGKILL");
 
-  const inEu = { PM_WORKERS_JURISDICTION: "eu" };
   assert.match(
-    await refusalOnWorkers({ ...env, ...inEu }),
+    await refusalOnWorkers({ ...env, PM_WORKERS_JURISDICTION: "eu" }),
     /without a jurisdiction.* Unset PM_WORKERS_JURISDICTION/,
   );
-  await using upgraded = await startOnWorkers({ ...env, PM_WORKERS_LOCATION: "weur" });
+  await using _upgraded = await startOnWorkers({ ...env, PM_WORKERS_LOCATION: "weur" });
   isUp = true;
   for (const [n, first] of firsts.entries()) {
     const { status, text, headers } = await send(n);
@@ -56,10 +55,4 @@ Deno.test("U1: a Workers store of 0.11.0 opens with its events, its keys and its
   assert.ok(refusedBodies.isSubsetOf(delivered()));
   assert.ok(receiver.arrivals.every(({ error }) => error === null));
   assert.equal((await listAll(call, `/v1/tenants/${tenant}/events`)).length, EVENTS + 1);
-  await upgraded.end("SIGKILL");
-
-  // After a rollback, the release must not put an empty store in the place of one in a jurisdiction.
-  await using other = await makePlace();
-  await (await startOnWorkers({ ...other.env, ...inEu })).end("SIGKILL");
-  assert.match(await refusalOnWorkers(other.env, releasedMain), /A later release/);
 });

@@ -19,7 +19,7 @@ export const releasesFrom = (first: string): string[] =>
 
 let unreleased: ReturnType<typeof makeSnapshot> | undefined;
 
-async function read(release: string): ReturnType<typeof makeSnapshot> {
+export async function readSnapshot(release: string): ReturnType<typeof makeSnapshot> {
   if (!STORED.includes(release)) return await (unreleased ??= makeSnapshot());
   const text = (suffix: string) => Deno.readTextFile(new URL(`${release}.${suffix}`, HERE));
   return { rows: await text("jsonl"), facts: JSON.parse(await text("facts.json")) };
@@ -30,7 +30,7 @@ export async function opened(
   release: string,
   body: (kv: Deno.Kv, facts: Facts) => Promise<void>,
 ): Promise<void> {
-  const { rows, facts } = await read(release);
+  const { rows, facts } = await readSnapshot(release);
   using kv = await openMemoryStore();
   await load(kv, rows);
   // A minute later its heartbeat has expired, so the start does not watch it.

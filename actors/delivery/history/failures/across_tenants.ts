@@ -49,7 +49,7 @@ export async function* candidatesAcrossTenants(
   bounds: Range,
 ): AsyncGenerator<EventRef> {
   const range = { ...bounds, reverse: true }, all = scope.eventsOf();
-  if (!hasIndex(d, statuses)) return yield* all(range);
+  if (!hasIndex(statuses)) return yield* all(range);
   // Jobs are read before the indexes, so that a delivery which fails meanwhile is in at least one of them.
   const untried = statuses.includes("waiting") ? await untriedGroups(d) : [];
   const indexed = untried && await indexGroups(d.kv, statuses);

@@ -7,9 +7,9 @@ import { getAll, type Kv, type KvListSelector, MAX_GET_MANY_KEYS } from "../../.
 import { attemptKeys, type AttemptRow, type AttemptStatus } from "../../../../lib/store/rows/attempts.ts";
 import { failureKeys } from "../../../../lib/store/rows/failures.ts";
 import { attemptsIn } from "../../attempts/attempt_store.ts";
-import { type FailureIndexDeps, isFailure, isIndexComplete } from "../../attempts/failure_index.ts";
+import { isFailure } from "../../attempts/failure_index.ts";
 
-export interface AttemptSourceDeps extends FailureIndexDeps {
+export interface AttemptSourceDeps {
   kv: Kv;
 }
 
@@ -33,7 +33,7 @@ export async function* candidateAttempts(
   statuses: readonly AttemptStatus[] | undefined,
   range: Range,
 ): AsyncGenerator<AttemptRow> {
-  if (!statuses?.every(isFailure) || !isIndexComplete(d)) return yield* attemptsIn(d.kv, endpoint, range);
+  if (!statuses?.every(isFailure)) return yield* attemptsIn(d.kv, endpoint, range);
   const indexes = statuses.map((status) =>
     idsIn<AttemptId>(d.kv, failureKeys.failuresWith(endpoint, status), range)
   );
@@ -48,7 +48,7 @@ export async function* candidateAttempts(
   yield* await load();
 }
 
-/** The endpoints that have a failed attempt, newest first, by a skip scan. The index must be complete. */
+/** The endpoints that have a failed attempt, newest first, by a skip scan. */
 export async function* endpointsWithFailures(kv: Kv): AsyncGenerator<EndpointId> {
   const prefix = failureKeys.failures();
   for (let selector: KvListSelector<true> = { prefix };;) {

@@ -11,7 +11,6 @@ import type { Prefix } from "../../../../lib/store/key.ts";
 import type { EndpointRow } from "../../../../lib/store/rows/endpoints.ts";
 import { failureKeys } from "../../../../lib/store/rows/failures.ts";
 import { recoveryKeys } from "../../../../lib/store/rows/recoveries.ts";
-import { type FailureIndexDeps, isIndexComplete } from "../../attempts/failure_index.ts";
 import type { Target } from "../../model/target.ts";
 import { readOpenDeliveries } from "../open_deliveries.ts";
 import { isInRange } from "../page.ts";
@@ -19,7 +18,7 @@ import type { ProgressDeps } from "../progress.ts";
 import { type DeliveryStatus, openStatus } from "../status.ts";
 import { idsIn } from "./failed_attempts.ts";
 
-export type UndeliveredDeps = ProgressDeps & FailureIndexDeps;
+export type UndeliveredDeps = ProgressDeps;
 
 export interface EventRef {
   key: EventKey;
@@ -43,7 +42,7 @@ export async function* candidateEvents(
   all: EventSource,
   range: Range,
 ): AsyncGenerator<EventRef> {
-  if (!hasIndex(d, statuses)) return yield* all(range);
+  if (!hasIndex(statuses)) return yield* all(range);
   const streams: ReturnType<EventSource>[] = targets.flatMap(({ row }) => indexesOf(row, statuses))
     .map((index) => idsIn<EventKey>(d.kv, index, range));
   if (statuses.includes("waiting") && targets.length > 0) {
@@ -61,8 +60,8 @@ export async function* candidateEvents(
   yield* merged(streams, range.reverse ?? false);
 }
 
-export const hasIndex = (d: FailureIndexDeps, statuses: readonly DeliveryStatus[]): boolean =>
-  isIndexComplete(d) && !statuses.includes("succeeded") && !statuses.includes("skipped");
+export const hasIndex = (statuses: readonly DeliveryStatus[]): boolean =>
+  !statuses.includes("succeeded") && !statuses.includes("skipped");
 
 export function indexesOf(
   row: EndpointRow,

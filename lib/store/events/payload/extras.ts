@@ -1,5 +1,5 @@
 /**
- * An event's headers and the older forms of its data. From store format 9 they follow the envelope in the stored
+ * An event's headers and the older forms of its data. They follow the envelope in the stored
  * payload, so whatever compresses, counts, copies or erases a payload covers them. JSON has no NUL, which separates the parts:
  *
  *   {"id":"evt_…",…,"data":{"total":{"cents":4250}}} NUL {"total":42.5} NUL {"headers":{"X-Shop":"7"},"versions":[["2026-04",1]]}

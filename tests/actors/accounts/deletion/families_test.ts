@@ -16,7 +16,7 @@ const DECIDED = {
     "alert_limit count_journal count_usage tenant_deleted_name count_top ev_erased ev_request ev_staged import_record loss repair_recheck source_body tenant_deletion",
   "holds only hashes and keys, until its batch is rebuilt": "search search_batch search_state",
   "belongs to no tenant":
-    `audit_backfill backlog_sample branding failure_backfill url_backfill trouble_backfill endpoints_revision ev_platform instance lines_revision local_secrets master_rotation
+    `backlog_sample branding endpoints_revision ev_platform instance lines_revision local_secrets master_rotation
     count_rollup count_writer last_import ordering outbox outbox_receipts partner payload_versions portal_options probe repair repair_fence schema sign_in tenant_deletions_used witness`,
 };
 

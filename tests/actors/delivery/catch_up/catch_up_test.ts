@@ -4,7 +4,6 @@ import { updateEndpoint } from "../../../../actors/accounts/endpoints/endpoints.
 import { HOUR_MS, MINUTE_MS, SECOND_MS } from "../../../../lib/limits.ts";
 import { catchUpKeys } from "../../../../lib/store/rows/catch_up.ts";
 import { endpointKeys } from "../../../../lib/store/rows/endpoints.ts";
-import { upgradingSchema } from "../../../sim/upgrade.ts";
 import { type Answer, response } from "../../../support/network.ts";
 import { health, jobs } from "../../../support/rows.ts";
 import { type World, world } from "../../../support/world.ts";
@@ -344,22 +343,3 @@ Deno.test("U1: an outage and retries as release 0.8.0 stored them catch up", () 
     await w.advance(SECOND_MS);
     assert.equal(await e.delivered(), 13);
   }));
-
-Deno.test("until the old jobs have moved, endpoints that recover together share their passes over the job rows", () =>
-  world(async (w) => {
-    const tenant = await w.tenant(), urls = Array.from({ length: 12 }, (_, i) => `${URL}/${i}`);
-    for (const url of urls) await w.endpoint(tenant, url, { retry_schedule: [3_600] });
-    for (const url of urls) w.net.at(url, (_, nth) => nth === 1 ? refused : 200);
-    await w.append(tenant);
-    await w.advance(10);
-    let passes = 0;
-    const { kv } = w.first, list = kv.list.bind(kv);
-    kv.list = ((selector: { prefix?: unknown[] }, options?: { limit?: number }) => {
-      if (selector.prefix?.join() === "job,0" && options?.limit === undefined) passes++;
-      return list(selector as never, options);
-    }) as typeof kv.list;
-    await w.append(tenant);
-    await w.advance(SECOND_MS);
-    assert.deepEqual(await jobs(w), []);
-    assert.ok(passes >= 2 && passes <= 6, `${passes} passes`);
-  }, { jobShards: 1, schema: upgradingSchema(() => -1, Date.now) }));

@@ -207,11 +207,9 @@ Deno.test("O3, upgrade: bytes of format 1 read the same for good", () => {
   );
 });
 
-Deno.test("upgrade: an object row of an earlier release reads as it is; none stays none; a form of a later one is refused", () => {
+Deno.test("upgrade: no row stays none, and the form of another release is refused", () => {
   const body = bodyOf(KEY, ROW, { n: 1 });
-  const old = eventRowOf(KEY, { ...ROW, body })!;
-  assert.deepEqual([plain(old), old.erased], [plain({ ...ROW, body }), false]);
-  assert.equal(eventRowOf(KEY, ROW)!.erased, true);
+  assert.throws(() => eventRowOf(KEY, { ...ROW, body }), InvariantError);
   assert.equal(eventRowOf(KEY, null), null);
   const bytes = encodeEventRow(KEY, { ...ROW, body });
   assert.throws(() => eventRowOf(KEY, bytes.with(0, 4)), InvariantError);

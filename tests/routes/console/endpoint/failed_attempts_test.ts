@@ -55,12 +55,12 @@ Deno.test(
 );
 
 Deno.test(
-  "failed attempts: without the failure index the search is bounded, and says so",
+  "failed attempts: a failure is found behind any number of successes",
   inPortal(async (p) => {
     await p.call("PATCH", p.base, { catch_up: false });
     await p.send(1, 500);
     for (let sent = 0; sent < MAX_SKIPPED; sent += 100) await p.send(100, 200);
-    const { kv, schema } = p.api.services;
+    const { kv } = p.api.services;
     const request = {
       endpoints: [p.id],
       since: 0,
@@ -69,11 +69,8 @@ Deno.test(
       limit: 10,
       failedOnly: true,
     };
-    for (const failuresIndexed of [true, false]) {
-      const deps = { kv, schema: failuresIndexed ? schema : { isMigrated: () => false } };
-      const { attempts, isPartial } = await listIntervalAttempts(deps, request);
-      assert.deepEqual([attempts.length, isPartial], failuresIndexed ? [1, false] : [0, true]);
-    }
+    const { attempts, isPartial } = await listIntervalAttempts({ kv }, request);
+    assert.deepEqual([attempts.length, isPartial], [1, false]);
   }),
 );
 

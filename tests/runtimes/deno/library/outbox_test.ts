@@ -279,9 +279,9 @@ Deno.test("with unknownTypes: register, a new type is written in the commit of i
     await assert.rejects(makePublic(w.store).append(w.store.atomic(), event), refusal);
 
     const outbox = makePublic(w.store, { unknownTypes: "register" });
-    await w.store.set(storeKeys.schema(), { version: 3 });
+    await w.store.set(storeKeys.schema(), { version: 9 });
     await assert.rejects(outbox.append(w.store.atomic(), event), { code: "invalid_state" }, "U1");
-    await w.store.set(storeKeys.schema(), { version: 4 });
+    await w.store.set(storeKeys.schema(), { version: 10 });
     const operation = w.store.atomic(), late = w.store.atomic();
     await outbox.append(operation, event);
     await outbox.append(operation, event);
