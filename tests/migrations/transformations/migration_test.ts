@@ -43,7 +43,7 @@ Deno.test(
         code: current,
       }]
     ) {
-      await call("PUT", path, body);
+      assert.deepEqual((await call("PUT", path, body)).warnings ?? [], []);
       await w.done(w.append(tenant));
       await w.advance(100);
     }
