@@ -5,7 +5,6 @@
  * The progress is one row, which changes after each step. A killed process resumes from it, and processes that start
  * together share it. The previous release may be running meanwhile (U1).
  */
-import { OperatorError } from "../lib/errors.ts";
 import type { Ids } from "../lib/ids.ts";
 import type { Random, Timers } from "../lib/runtime/ports.ts";
 import type { Sealer } from "../lib/runtime/seal.ts";
@@ -16,6 +15,7 @@ import { type MigrationsRow, type SchemaRow, storeKeys } from "../lib/store/rows
 import { usableRow } from "../lib/store/versions/schema.ts";
 import { VERSIONS } from "./versions.ts";
 import type { Progress } from "../lib/store/drivers/driver.ts";
+import { UnmigratedStoreError } from "../lib/store/versions/unmigrated.ts";
 
 export interface MigrationDeps {
   kv: Kv;
@@ -54,15 +54,6 @@ export interface RunnerDeps extends Omit<MigrationDeps, "committer" | "jobShards
   timers: Timers;
   /** Called after each step. What it throws ends the run, and the next run resumes. */
   progressed(progress: Progress): void;
-}
-
-export class UnmigratedStoreError extends OperatorError {
-  override name = "UnmigratedStoreError";
-  constructor() {
-    super(
-      "Cannot read this store yet: this release has not migrated it. Start the service on it, and try again.",
-    );
-  }
 }
 
 /** Only a running service raises a store to the newest version, and its start has finished every migration. */

@@ -54,6 +54,7 @@ import { UNBOUNDED } from "../../lib/runtime/budget.ts";
 import { type CpuGuard, LATE } from "../../lib/runtime/cpu_guard.ts";
 import type { ResultField } from "../../lib/runtime/ports.ts";
 import { outlineOf } from "../../lib/runtime/sandbox/outline.ts";
+import { UnmigratedStoreError } from "../../lib/store/versions/unmigrated.ts";
 
 const OVER_API = " To check the running service, run: pylota-webhooks doctor --api";
 const OUTLINE_MS = 1_000;
@@ -147,6 +148,9 @@ export async function examineOffline(host: ProcessHost, skip: ReadonlySet<string
   } catch (error) {
     if (error instanceof DamagedRowError) {
       return [...findings, failed("damaged rows", error.message, "See above.")];
+    }
+    if (error instanceof UnmigratedStoreError) {
+      return [...findings, failed("schema", error.message, "See above.")];
     }
     const fault = storeFault(error);
     if (fault !== null) {

@@ -36,7 +36,7 @@ const keyFields = {
   }),
   expires_at: instantShown.nullable(),
   revoked_at: instantShown.nullable(),
-  created_by: actorShown.nullable().meta({ description: "Null for a key from before release 0.12.0." }),
+  created_by: actorShown.nullable().meta({ description: "Null if the creator was not recorded." }),
   created_at: instantShown,
 };
 const keyShown = z.object(keyFields);

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { openStore } from "../../runtimes/deno/store/storage.ts";
 import { makeApi, makeEndpoint, makeTenant } from "../e2e/process/support/api.ts";
 import { drain } from "../e2e/process/support/drain.ts";
-import { type Env, FIRST_KEY, makePlace, spawn, startService } from "../e2e/process/support/process.ts";
+import { type Env, FIRST_KEY, makePlace, run, spawn, startService } from "../e2e/process/support/process.ts";
 import { startReceiver } from "../e2e/process/support/receiver.ts";
 import { freePort } from "../support/free_port.ts";
 import { whyNoPostgres } from "../support/postgres.ts";
@@ -31,6 +31,9 @@ async function migrateWithKills(more: Env): Promise<void> {
     await killed.end("SIGKILL");
     assert.ok((await oldRowsIn(kv)).length > 0, "the kill has interrupted the migration");
   }
+  const doctor = await run("pylota-webhooks", env, ["doctor", "--deep", "--skip", "dns,endpoints,smtp"]);
+  assert.deepEqual([doctor.code, doctor.stderr], [1, ""]);
+  assert.match(doctor.stdout, /has not migrated it. Start the service/);
   assert.equal(receiver.arrivals.length, 0, "nothing is delivered before the migration has ended");
 
   const started = await Promise.all(

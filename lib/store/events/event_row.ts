@@ -47,6 +47,7 @@ import { MAX_CHUNK_BYTES } from "../kv.ts";
 import type { EventRow } from "../rows/events.ts";
 import { compress, decompress, MIN_COMPRESSED_BYTES } from "./payload/compression.ts";
 import { cutIntoChunks, type PayloadLayout, tailChunks } from "./payload/layout.ts";
+import { UnmigratedStoreError } from "../versions/unmigrated.ts";
 
 /** A row as readers see it. `body` is put together when it is first asked for. */
 export interface StoredRow extends EventRow {
@@ -250,11 +251,12 @@ const encoder = new TextEncoder();
 
 /**
  * Reads the value under an event's key. Null stays null.
- * @throws InvariantError for a form of another release. Nothing is guessed about what was signed (O3).
+ * @throws UnmigratedStoreError
+ * @throws InvariantError for a form of a later release. Nothing is guessed about what was signed (O3).
  */
 export function eventRowOf(key: EventKey, value: unknown): StoredRow | null {
   if (value === null) return null;
-  invariant(value instanceof Uint8Array, KNOWN_FORM);
+  if (!(value instanceof Uint8Array)) throw new UnmigratedStoreError();
   return new PackedRow(key, value);
 }
 

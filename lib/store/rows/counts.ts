@@ -23,7 +23,7 @@ export type Counts = [events: number, deliveries: number, delivered: number];
 export type JournalEntry = [TenantId | null, PartnerId | null, type: string, minute: number, ...Counts];
 
 export interface JournalRow {
-  /** Since when the instance counts. Null: an earlier release, which does not count, may still be running. */
+  /** Since when the instance counts. Null: another instance may not have been counting. */
   started_at: number | null;
   /** `JournalEntry[]` as JSON. */
   entries: string;

@@ -33,8 +33,7 @@ const auditShown = z.object({
   subject: z.string(),
   actor: actorShown.meta({ description: "Who did it, as they were called then." }),
   changes: z.array(fieldChange).meta({
-    description:
-      "Empty if no field changed, if the entry is from before release 0.12.0, or if its tenant is deleted.",
+    description: "Empty if no field changed, if the changes were not recorded, or if its tenant is deleted.",
   }),
   unchanged: z.literal(true).optional().meta({ description: "An endpoint or tenant was saved as it was." }),
 });

@@ -61,7 +61,7 @@ export const deliveryShown = z.object({
   url: z.string().nullable().meta({
     description:
       "The URL that was called, also if the endpoint has another by now. A chat's ends in `***`. " +
-      "Null: there was no request, a release before 0.12.0 did not record it, or the key may not read endpoints.",
+      "Null: there was no request, the URL was not recorded, or the key may not read endpoints.",
   }),
 });
 type DeliveryShown = z.infer<typeof deliveryShown>;

@@ -2,19 +2,23 @@
 import assert from "node:assert/strict";
 import { checkoutOf } from "../../support/checkouts.ts";
 import { RELEASES } from "../../../bench/suite/releases.ts";
+import { DAY_MS } from "../../../lib/limits.ts";
 import { WORKERS_MAIN } from "../../../tools/workers/bundle_worker.ts";
 import {
   type Answer,
+  expecting,
   listAll,
   makeApi,
   makeEndpoint,
   makeTenant,
   TYPE,
 } from "../../e2e/process/support/api.ts";
-import { FIRST_KEY, makePlace } from "../../e2e/process/support/process.ts";
+import { FIRST_KEY, makePlace, run } from "../../e2e/process/support/process.ts";
 import { startReceiver } from "../../e2e/process/support/receiver.ts";
 import { eventually } from "../../support/within.ts";
-import { refusalOnWorkers, startOnWorkers } from "./support/service.ts";
+import { refusalOnWorkers, spawnOnWorkers, startOnWorkers } from "./support/service.ts";
+import { newSecrets } from "../../actors/transfer/rows.ts";
+import { writeOldBacklog } from "../../migrations/support/old_rows.ts";
 
 const EVENTS = 4;
 
@@ -55,4 +59,24 @@ Deno.test("U1: a Workers store of 0.15.0 opens with its events, its keys and its
   assert.ok(refusedBodies.isSubsetOf(delivered()));
   assert.ok(receiver.arrivals.every(({ error }) => error === null));
   assert.equal((await listAll(call, `/v1/tenants/${tenant}/events`)).length, EVENTS + 1);
+});
+
+Deno.test("migration: on Workers a long one continues over several starts, by the alarm alone", async () => {
+  const count = 11_000;
+  await using place = await makePlace({ ...newSecrets(), PM_LOG: "info" });
+  const { env } = place, file = `${place.folder}/old.db`;
+  using kv = await Deno.openKv(file);
+  await writeOldBacklog(kv, { tenant: "ten_1", endpoint: "whk_1", count, due: Date.now() + DAY_MS });
+  await using release = await startOnWorkers(env, await checkoutOf(RELEASES["0.15.0"]!) + WORKERS_MAIN);
+  const to = `api+http://127.0.0.1:${env.PM_PORT}`;
+  const copied = await run("pylota-webhooks", env, ["store", "copy", "--from", file, "--to", to]);
+  assert.equal(copied.code, 0, copied.stderr);
+  await release.end("SIGKILL");
+
+  await using upgraded = spawnOnWorkers(env);
+  await upgraded.says(/Listening on/);
+  const call = makeApi(env.PM_PORT!, FIRST_KEY);
+  assert.match((await expecting(503, call("GET", "/ready"))).error.message, /is migrating its store/);
+  await upgraded.says(new RegExp(`"migrated","migration":"event_rows","rows":${count}[^]*"started"`));
+  await expecting(200, call("GET", "/ready"));
 });

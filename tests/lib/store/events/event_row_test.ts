@@ -209,7 +209,7 @@ Deno.test("O3, upgrade: bytes of format 1 read the same for good", () => {
 
 Deno.test("upgrade: no row stays none, and the form of another release is refused", () => {
   const body = bodyOf(KEY, ROW, { n: 1 });
-  assert.throws(() => eventRowOf(KEY, { ...ROW, body }), InvariantError);
+  assert.throws(() => eventRowOf(KEY, { ...ROW, body }), /has not migrated it/);
   assert.equal(eventRowOf(KEY, null), null);
   const bytes = encodeEventRow(KEY, { ...ROW, body });
   assert.throws(() => eventRowOf(KEY, bytes.with(0, 4)), InvariantError);
