@@ -757,7 +757,7 @@ export type Key = {
   role: "viewer" | "support" | "admin" | null;
   expires_at: string | null;
   revoked_at: string | null;
-  /** Null for a key from before release 0.12.0. */
+  /** Null if the creator was not recorded. */
   created_by: {
     type: "person" | "key" | "portal" | "command" | "outbox" | "service";
     /** For `portal`: the application's own id of its user. */
@@ -1101,7 +1101,7 @@ export type Delivery = {
   duration_ms: number;
   next_attempt_at: string | null;
   created_at: string;
-  /** The URL that was called, also if the endpoint has another by now. A chat's ends in `***`. Null: there was no request, a release before 0.12.0 did not record it, or the key may not read endpoints. */
+  /** The URL that was called, also if the endpoint has another by now. A chat's ends in `***`. Null: there was no request, the URL was not recorded, or the key may not read endpoints. */
   url: string | null;
   /** The request, without the event itself. Stored for failed attempts, for tests and with `keep_successful_responses`, while the tenant's policy allows it. `***` stands for a value that is not kept. Null: nothing was kept, or the key may not read events, or is of one identity. */
   request: {
@@ -1706,7 +1706,7 @@ export type KeyCreateAnswer = {
   role: "viewer" | "support" | "admin" | null;
   expires_at: string | null;
   revoked_at: string | null;
-  /** Null for a key from before release 0.12.0. */
+  /** Null if the creator was not recorded. */
   created_by: {
     type: "person" | "key" | "portal" | "command" | "outbox" | "service";
     /** For `portal`: the application's own id of its user. */
@@ -4343,7 +4343,7 @@ export type WebhookTestAnswer = {
   duration_ms: number;
   next_attempt_at: string | null;
   created_at: string;
-  /** The URL that was called, also if the endpoint has another by now. A chat's ends in `***`. Null: there was no request, a release before 0.12.0 did not record it, or the key may not read endpoints. */
+  /** The URL that was called, also if the endpoint has another by now. A chat's ends in `***`. Null: there was no request, the URL was not recorded, or the key may not read endpoints. */
   url: string | null;
   /** The first 4 KB of the receiver's response, as text. Null: it did not respond. When there was no OAuth2 token: the token URL, its status and its response. */
   answer: string | null;
@@ -4488,7 +4488,7 @@ export type WebhookHistoryItem = {
       level: "platform" | "partner" | "tenant" | "identity" | null;
     };
   };
-  /** Empty if no field changed, if the entry is from before release 0.12.0, or if its tenant is deleted. */
+  /** Empty if no field changed, if the changes were not recorded, or if its tenant is deleted. */
   changes: Array<{
     /** As the API names it, such as `url` or `auth.client_secret`. */
     field: string;
@@ -4558,7 +4558,7 @@ export type DeliveryListItem = {
   duration_ms: number;
   next_attempt_at: string | null;
   created_at: string;
-  /** The URL that was called, also if the endpoint has another by now. A chat's ends in `***`. Null: there was no request, a release before 0.12.0 did not record it, or the key may not read endpoints. */
+  /** The URL that was called, also if the endpoint has another by now. A chat's ends in `***`. Null: there was no request, the URL was not recorded, or the key may not read endpoints. */
   url: string | null;
 };
 
@@ -4966,7 +4966,7 @@ export type EventTraceAnswer = {
       duration_ms: number;
       next_attempt_at: string | null;
       created_at: string;
-      /** The URL that was called, also if the endpoint has another by now. A chat's ends in `***`. Null: there was no request, a release before 0.12.0 did not record it, or the key may not read endpoints. */
+      /** The URL that was called, also if the endpoint has another by now. A chat's ends in `***`. Null: there was no request, the URL was not recorded, or the key may not read endpoints. */
       url: string | null;
     }>;
     next: {
@@ -5306,7 +5306,7 @@ export type AuditEvent = {
       level: "platform" | "partner" | "tenant" | "identity" | null;
     };
   };
-  /** Empty if no field changed, if the entry is from before release 0.12.0, or if its tenant is deleted. */
+  /** Empty if no field changed, if the changes were not recorded, or if its tenant is deleted. */
   changes: Array<{
     /** As the API names it, such as `url` or `auth.client_secret`. */
     field: string;

@@ -2,11 +2,11 @@
  * Moves the Deliver jobs of store format 7 under their endpoints. Only keys change, and each
  * row moves in one checked commit (J2).
  */
-import type { JobId } from "../../lib/ids.ts";
+import { type JobId, parseId } from "../../lib/ids.ts";
 import { queueOf } from "../../lib/store/jobs/job_queues.ts";
 import { dueOf, makeJobs } from "../../lib/store/jobs/jobs.ts";
 import { type KvEntry, setRow, type Write } from "../../lib/store/kv.ts";
-import { isPartner, parkedHolders } from "../../lib/store/jobs/pending_jobs.ts";
+import { parkedHolders } from "../../lib/store/jobs/pending_jobs.ts";
 import { type DeliverJob, type Job, jobKeys } from "../../lib/store/rows/jobs.ts";
 import { replaceRows } from "../../actors/delivery/scheduling/pump/claims.ts";
 import { after, type KvKey } from "../../lib/store/key.ts";
@@ -37,7 +37,7 @@ export const queueJobs: Migration<KvKey | "parked"> = {
       return { next: old.length === 0 || await move(d, old, toQueues(d, old)) ? next : start, rows };
     }
     for await (const holder of parkedHolders(d.kv)) {
-      if (!isPartner(holder)) break; // Partners sort before endpoints.
+      if (parseId("partner", holder) === null) break; // Partners sort before endpoints.
       const page = await Array.fromAsync(d.kv.list({ prefix: jobKeys.parkedOf(holder) }, { limit }));
       await move(d, page, toEndpoints(page));
       return { next: cursor, rows: page.length };

@@ -14,9 +14,6 @@ import type { AttemptRow, DeliveryState } from "../../../lib/store/rows/attempts
 import { failureKeys, type FailureStatus, type UndeliveredStage } from "../../../lib/store/rows/failures.ts";
 import { attemptWrite, stateAfter, stateWrite } from "./attempt_store.ts";
 
-export type FailureIndexDeps = object;
-export const isIndexComplete = (_: FailureIndexDeps): boolean => true;
-
 export const isFailure = (status: string | null): status is FailureStatus =>
   status === "failed" || status === "dead";
 

@@ -102,11 +102,11 @@ export const asCancelled = (job: DeliverJob): DeliverJob => ({ ...job, cancelled
 
 /** Makes due what was parked for a paused endpoint or a suspended partner. @returns how many deliveries */
 export async function unpark(whose: PartnerId | EndpointId, d: DirectoryDeps): Promise<number> {
-  let count = await makeDue([parkedUnder(d.kv, whose)], d);
-  if (!isPartner(whose)) return count;
+  if (!isPartner(whose)) return await makeDue([parkedUnder(d.kv, whose)], d);
+  let count = 0;
   await d.directory.refresh();
   for await (const holder of parkedHolders(d.kv)) {
-    const target = isPartner(holder) ? null : await d.directory.endpoint(holder).catch(skipDamaged);
+    const target = await d.directory.endpoint(holder).catch(skipDamaged);
     if (target?.partner !== whose || heldBy(target) !== null) continue;
     count += await makeDue(
       [parkedUnder(d.kv, holder)],

@@ -112,7 +112,7 @@ class ApiKey(TypedDict):
     role: Union[Literal["viewer", "support", "admin"], None]
     expires_at: Union[str, None]
     revoked_at: Union[str, None]
-    # Null for a key from before release 0.12.0.
+    # Null if the creator was not recorded.
     created_by: Union[Actor, None]
     created_at: str
 
@@ -489,7 +489,7 @@ class Attempt(TypedDict):
     duration_ms: int
     next_attempt_at: Union[str, None]
     created_at: str
-    # The URL that was called, also if the endpoint has another by now. A chat's ends in `***`. Null: there was no request, a release before 0.12.0 did not record it, or the key may not read endpoints.
+    # The URL that was called, also if the endpoint has another by now. A chat's ends in `***`. Null: there was no request, the URL was not recorded, or the key may not read endpoints.
     url: Union[str, None]
     # The request, without the event itself. Stored for failed attempts, for tests and with `keep_successful_responses`, while the tenant's policy allows it. `***` stands for a value that is not kept. Null: nothing was kept, or the key may not read events, or is of one identity.
     request: Union[AttemptRequest, None]
@@ -1050,7 +1050,7 @@ class ListAttemptsItem(TypedDict):
     duration_ms: int
     next_attempt_at: Union[str, None]
     created_at: str
-    # The URL that was called, also if the endpoint has another by now. A chat's ends in `***`. Null: there was no request, a release before 0.12.0 did not record it, or the key may not read endpoints.
+    # The URL that was called, also if the endpoint has another by now. A chat's ends in `***`. Null: there was no request, the URL was not recorded, or the key may not read endpoints.
     url: Union[str, None]
 
 
@@ -1471,7 +1471,7 @@ class AuditEvent(TypedDict):
     subject: str
     # Who did it, as they were called then.
     actor: Actor
-    # Empty if no field changed, if the entry is from before release 0.12.0, or if its tenant is deleted.
+    # Empty if no field changed, if the changes were not recorded, or if its tenant is deleted.
     changes: List[AuditEventChange]
     # An endpoint or tenant was saved as it was.
     unchanged: NotRequired[Literal[True]]
@@ -1635,7 +1635,7 @@ class CreateApiKeyResult(TypedDict):
     role: Union[Literal["viewer", "support", "admin"], None]
     expires_at: Union[str, None]
     revoked_at: Union[str, None]
-    # Null for a key from before release 0.12.0.
+    # Null if the creator was not recorded.
     created_by: Union[Actor, None]
     created_at: str
     # Shown once.
@@ -1798,7 +1798,7 @@ class TestEndpointResult(TypedDict):
     duration_ms: int
     next_attempt_at: Union[str, None]
     created_at: str
-    # The URL that was called, also if the endpoint has another by now. A chat's ends in `***`. Null: there was no request, a release before 0.12.0 did not record it, or the key may not read endpoints.
+    # The URL that was called, also if the endpoint has another by now. A chat's ends in `***`. Null: there was no request, the URL was not recorded, or the key may not read endpoints.
     url: Union[str, None]
     # The first 4 KB of the receiver's response, as text. Null: it did not respond. When there was no OAuth2 token: the token URL, its status and its response.
     answer: Union[str, None]

@@ -93,8 +93,8 @@ async function* claimsOfShard(d: PendingDeps, shard: number): JobRange {
   yield* read(d.kv, { start: within(prefix, now + 1), end: within(prefix, now + 2 * VISIBILITY_MS) });
 }
 
-/** What is parked under one holder, oldest event first. */
-export const parkedUnder = (kv: Kv, holder: EndpointId | PartnerId): JobRange =>
+/** What is parked under one endpoint, oldest event first. */
+export const parkedUnder = (kv: Kv, holder: EndpointId): JobRange =>
   read<DeliverJob>(kv, { prefix: jobKeys.parkedOf(holder) });
 
 /** All that is parked. The caller may add holders to `skipped` as it goes, and the rest of their rows is not read. */
@@ -219,9 +219,9 @@ export async function* queueHeads(kv: Kv): AsyncGenerator<{ endpoint: EndpointId
   }
 }
 
-/** Every endpoint and partner under which something is parked. */
-export async function* parkedHolders(kv: Kv): AsyncGenerator<EndpointId | PartnerId> {
-  for await (const key of firstKeys(kv, namedIn(jobKeys.parkedAll()))) yield key[1] as EndpointId | PartnerId;
+/** Every endpoint under which something is parked. */
+export async function* parkedHolders(kv: Kv): AsyncGenerator<EndpointId> {
+  for await (const key of firstKeys(kv, namedIn(jobKeys.parkedAll()))) yield key[1] as EndpointId;
 }
 
 export const isPartner = (holder: EndpointId | PartnerId): holder is PartnerId =>

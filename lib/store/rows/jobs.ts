@@ -6,7 +6,7 @@
  */
 import * as z from "zod";
 import { invariant } from "../../errors.ts";
-import type { EndpointId, EventId, EventKey, Id, JobId, PartnerId } from "../../ids.ts";
+import type { EndpointId, EventId, EventKey, Id, JobId } from "../../ids.ts";
 import { COMMIT_SLACK_MS, SECOND_MS, VISIBILITY_MS } from "../../limits.ts";
 import type { Key, KvKey, Prefix } from "../key.ts";
 import { id, ms } from "./columns.ts";
@@ -67,7 +67,7 @@ export type FailureKind = typeof KINDS[number];
 
 /** What a retry waits for (`actors/delivery/attempts/early_retries.ts`). Times are Unix ms. */
 export const backoff = z.object({
-  /** It counts only while the item has this attempt: releases before 0.9.0 pass it on unchanged. */
+  /** It counts only while the item has this attempt. */
   attempt: z.int().positive(),
   /** When the attempt before began. */
   failed_at: ms,
@@ -111,7 +111,7 @@ export const deliverItem = z.object({
   low: z.literal(true).optional(),
   line: inLine.optional(),
   backoff: backoff.optional(),
-  /** The `until` of the catch-up that has brought it forward. This and the next need store format 7. */
+  /** The `until` of the catch-up that has brought it forward. */
   forward: ms.optional(),
   /** Attempts of its run that were early, and do not count for its schedule. */
   early_attempts: z.int().positive().optional(),
@@ -146,7 +146,7 @@ export const deliverJob = z.object({
   items: z.array(deliverItem),
   by: z.string().optional(),
   throws: z.int().optional(),
-  /** They wait for room alone: where their endpoint has some, they may begin before they are due. Since 0.3.0. */
+  /** They wait for room alone: where their endpoint has some, they may begin before they are due. */
   early: z.literal(true).optional(),
   /** They end dead without a request: somebody cancelled them, or their mailbox is deleted. */
   cancelled: z.literal(true).optional(),
@@ -180,7 +180,7 @@ export type DeadLetter = z.infer<typeof deadLetter>;
 
 /**
  * An instance's sign of life, written every few seconds. `latest` is there once its clock went back: the latest
- * time it ever showed. Claims it made then lie as far ahead. `release` and `dead_after` are there since 0.3.0.
+ * time it ever showed. Claims it made then lie as far ahead.
  */
 export const heartbeat = z.object({
   at: ms,
@@ -195,10 +195,10 @@ export const heartbeat = z.object({
   stuck: z.array(z.object({ task: z.string(), ms })).optional(),
 });
 export type Heartbeat = z.infer<typeof heartbeat>;
-/** Up to 0.2.0 an instance did not say how long it may be silent. All had this pace. */
-const DEAD_AFTER_BEFORE_MS = 5 * SECOND_MS;
+/** For a heartbeat that does not say how long its instance may be silent. */
+const DEFAULT_DEAD_AFTER_MS = 5 * SECOND_MS;
 /** For how long an instance may be silent, ms. Each says it itself, for not all have the same pace. */
-export const deadAfterOf = ({ dead_after = DEAD_AFTER_BEFORE_MS }: Heartbeat): number => dead_after;
+export const deadAfterOf = ({ dead_after = DEFAULT_DEAD_AFTER_MS }: Heartbeat): number => dead_after;
 
 /** An endpoint's id, with a suffix for all but its main queue (`job_queues.ts`). */
 export type QueueName = EndpointId | `${EndpointId}${string}`;
@@ -206,7 +206,7 @@ export type QueueName = EndpointId | `${EndpointId}${string}`;
 export const jobKeys = {
   job: (shard: number, due: number, jobId: JobId): Key<Job> => ["job", shard, due, jobId],
   jobsOfShard: (shard: number): Prefix<Job> => ["job", shard],
-  /** Queues and wake-ups need store format 8. All queues sort before the shards. */
+  /** All queues sort before the shards. */
   queued: (queue: QueueName, due: number, jobId: JobId): Key<Job> => ["job", queue, due, jobId],
   queue: (queue: QueueName): Prefix<Job> => ["job", queue],
   jobs: (): Prefix<Job> => ["job"],
@@ -214,8 +214,8 @@ export const jobKeys = {
   mergedWakeup: (due: number, endpoint: EndpointId): Key<true> => ["job_wake", due, endpoint],
   wakeups: (): Prefix<true> => ["job_wake"],
   /** Jobs that wait until their partner is active again, or their paused endpoint goes on. */
-  parked: (whose: PartnerId | EndpointId, jobId: JobId): Key<DeliverJob> => ["parked", whose, jobId],
-  parkedOf: (whose: PartnerId | EndpointId): Prefix<DeliverJob> => ["parked", whose],
+  parked: (endpoint: EndpointId, jobId: JobId): Key<DeliverJob> => ["parked", endpoint, jobId],
+  parkedOf: (endpoint: EndpointId): Prefix<DeliverJob> => ["parked", endpoint],
   parkedAll: (): Prefix<DeliverJob> => ["parked"],
   /** A job that waits until its endpoint has another version than this one. */
   parkedForCode: (

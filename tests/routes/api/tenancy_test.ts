@@ -128,6 +128,8 @@ Deno.test(
   "partners: suspending writes the revision, reactivating moves what is parked back to the job rows",
   withApi(async (api) => {
     const { p, platform: key } = await world(api);
+    const hook = { key, body: { url: URL_OK, events: ["*"] } };
+    const endpoint = (await api.call("POST", `/v1/tenants/${p.tenant}/webhooks`, hook)).body.id;
     const path = `/v1/partners/${p.id}`;
     const revision = async () => (await api.kv.get(endpointKeys.endpointsRevision())).value;
     const before = await revision();
@@ -142,8 +144,8 @@ Deno.test(
       first: 1,
       replay: false,
     };
-    const parked: Job = { v: 1, kind: "deliver", endpoint: "whk_x" as never, items: [item] };
-    await api.kv.set(jobKeys.parked(p.id, "01JD8T4Y0Z3M5Q7R9S1V2W4X6Y" as never), parked);
+    const parked: Job = { v: 1, kind: "deliver", endpoint, items: [item] };
+    await api.kv.set(jobKeys.parked(endpoint, "01JD8T4Y0Z3M5Q7R9S1V2W4X6Y" as never), parked);
     await api.call("PATCH", path, { key, body: { name: "Still suspended" } });
     const count = async (prefix: Deno.KvKey) => (await Array.fromAsync(api.kv.list({ prefix }))).length;
     assert.deepEqual([await count(jobKeys.parkedAll()), await count(jobKeys.jobs())], [1, 0]);

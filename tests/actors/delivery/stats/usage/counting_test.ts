@@ -115,14 +115,11 @@ for (const isWritten of [true, false]) {
     }));
 }
 
-Deno.test("U1: the counts are complete only after the last event beside an earlier release", () =>
+Deno.test("the counts are complete only after the last event that no instance counted", () =>
   world(async (w) => {
-    const schema = { version: 8 }, tenant = await w.tenant();
-    counting(w.first, { schema });
-    const [{ occurred_at }] = await w.append(tenant);
+    const tenant = await w.tenant(), [{ occurred_at }] = await w.append(tenant);
     await w.advance(6_000);
-    assert.equal((await readCoverage(w.store, w.now())).since, null);
-    schema.version = 9;
+    counting(w.first);
     await w.append(tenant);
     await w.advance(6_000);
     assert.ok((await readCoverage(w.store, w.now())).since > occurred_at);
