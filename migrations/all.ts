@@ -6,7 +6,7 @@ import { moveRequestKeys } from "./format_8/move_request_keys.ts";
 import { queueJobs } from "./format_8/queue_jobs.ts";
 import { sealUrls } from "./format_8/seal_urls.ts";
 import { indexTroubles } from "./format_9/index_troubles.ts";
-import { deleteBackgroundCursors } from "./background_flags.ts";
+import { setBackgroundFlags } from "./background_flags.ts";
 import type { Migration } from "./runner.ts";
 import { rewriteTransformations } from "./transformations/migration.ts";
 
@@ -17,7 +17,7 @@ export const MIGRATIONS: readonly Migration<unknown>[] = [
   indexFailures,
   indexAudit,
   indexTroubles,
-  deleteBackgroundCursors,
+  setBackgroundFlags,
   moveRequestKeys,
   rewriteTransformations,
 ];

@@ -2,8 +2,10 @@
  * Releases 0.12.0 to 0.15.0 ran five migrations in the background. Each had a flag in the schema row, and most had a row
  * for their cursor. A migration that such a release has finished is not repeated.
  */
+import { change } from "../lib/store/commit/change.ts";
 import type { KvKey } from "../lib/store/key.ts";
-import type { SchemaRow } from "../lib/store/rows/store.ts";
+import { setRow, type Write } from "../lib/store/kv.ts";
+import { type SchemaRow, storeKeys } from "../lib/store/rows/store.ts";
 import type { Migration } from "./runner.ts";
 
 /** The store version to which each migration converts rows. */
@@ -27,11 +29,20 @@ export const hasFlag = (row: SchemaRow, flag: Flag): boolean =>
 export const flagsOf = (row: SchemaRow): Pick<SchemaRow, Flag> =>
   Object.fromEntries(FLAGS.filter((flag) => hasFlag(row, flag)).map((flag) => [flag, true]));
 
-export const deleteBackgroundCursors: Migration<never> = {
-  name: "background_cursors",
+/** Runs after those five. It sets their flags, so that a running 0.15.0 does not repeat them, and deletes its cursors. */
+export const setBackgroundFlags: Migration<never> = {
+  name: "background_flags",
   isNeedless: (row) => FLAGS.every((flag) => hasFlag(row, flag)),
-  async step({ committer }) {
-    await committer.commit({ checks: [], writes: CURSORS.map((key) => ({ op: "delete", key })) });
+  async step({ kv, committer }) {
+    await change(committer, "background flags", async () => {
+      const stored = await kv.get(storeKeys.schema());
+      const flagged = { ...stored.value!, ...Object.fromEntries(FLAGS.map((flag) => [flag, true])) };
+      const writes: Write[] = [
+        setRow(storeKeys.schema(), flagged),
+        ...CURSORS.map((key): Write => ({ op: "delete", key })),
+      ];
+      return { unit: { checks: [stored], writes }, result: undefined };
+    });
     return null;
   },
 };

@@ -84,15 +84,7 @@ Deno.test("migration: a store of a recent release is not scanned, and a migrated
   using store = await openMemoryStore();
   await writeOldBacklog(store, BACKLOG);
   await migrateStore(store);
-  await store.delete(storeKeys.migrations());
-  const flags = {
-    jobs_queued: true,
-    urls_sealed: true,
-    failures_indexed: true,
-    audit_indexed: true,
-    troubles_indexed: true,
-  };
-  await store.set(storeKeys.schema(), { version: 10, job_shards: 1, raised_at: 0, ...flags });
+  await store.delete(storeKeys.migrations()); // What is left is a raised store with all flags of the previous release.
   await migrateStore(store, { progressed: ({ name }) => assert.fail(`${name} has read a page`) });
 
   await store.set(storeKeys.schema(), { version: 10, job_shards: 1, raised_at: 0 }); // The progress is not in this row.
