@@ -18,7 +18,7 @@ import { findCommit, listTags } from "./snapshots.ts";
 import { interleave } from "./suite/bursts.ts";
 import { prepareCopies } from "./suite/copies.ts";
 import { type Flags, GROUPS } from "./suite/plan.ts";
-import { lastRelease } from "./suite/releases.ts";
+import { lastRelease } from "../tests/support/releases.ts";
 
 /** Many short rounds tell more than a few long ones: what disturbs a machine comes and goes. */
 const FULL = { rounds: 8, n: 10_000, seconds: 8, quietMs: 3_000 };

@@ -8,7 +8,7 @@ import { isComplete } from "../../bench/http/producer.ts";
 import { httpMeasures } from "../../bench/http/targets.ts";
 import { judge, type Measure, type Round } from "../../bench/measures.ts";
 import { parseFlags, planOf } from "../../bench/suite/plan.ts";
-import { lastRelease, RELEASES } from "../../bench/suite/releases.ts";
+import { lastRelease, RELEASES } from "../support/releases.ts";
 
 /** A round in which each slot, such as `http deno/file`, found one figure. */
 const round = (field: string, slots: Record<string, number>): Round => ({

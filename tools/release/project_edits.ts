@@ -47,5 +47,5 @@ export function openChangelog(root: string): void {
 
 /** Lists a release among those that later ones are tested beside and measured against. */
 export function recordRelease(root: string, version: string, commit: string): void {
-  replaceIn(root, "bench/suite/releases.ts", /^(?=\};)/m, `  "${version}": "${commit}",\n`);
+  replaceIn(root, "tests/support/releases.ts", /^(?=\};)/m, `  "${version}": "${commit}",\n`);
 }

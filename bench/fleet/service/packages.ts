@@ -6,7 +6,7 @@ import { cacheFolder } from "../../../tools/test/cache.ts";
 import { deno } from "../../children.ts";
 import { bundleIn } from "../../sides.ts";
 import { findCommit, listTags, unpackCommit } from "../../snapshots.ts";
-import { lastRelease, RELEASES } from "../../suite/releases.ts";
+import { lastRelease, RELEASES } from "../../../tests/support/releases.ts";
 
 export const WORKING_TREE = "now";
 /** `WORKING_TREE`, a release's version, or a commit's id. */

@@ -5,7 +5,7 @@
 import assert from "node:assert/strict";
 import { findCommit } from "../../../bench/snapshots.ts";
 import { checkoutOf } from "../../support/checkouts.ts";
-import { RELEASES } from "../../../bench/suite/releases.ts";
+import { RELEASES } from "../../support/releases.ts";
 import { HOUR_MS } from "../../../lib/limits.ts";
 import { jobKeys } from "../../../lib/store/rows/jobs.ts";
 import { hasNode } from "../../../tools/test/nodes.ts";

@@ -3,7 +3,7 @@
  * the repository's history.
  */
 import assert from "node:assert/strict";
-import { RELEASES } from "../../../bench/suite/releases.ts";
+import { RELEASES } from "../../support/releases.ts";
 import { checkShapes } from "../../support/row_shapes.ts";
 import { eventually, runProgram } from "../../support/within.ts";
 import { MINUTE_MS } from "../../../lib/limits.ts";

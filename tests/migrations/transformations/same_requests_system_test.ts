@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import type { Made } from "../../../actors/delivery/transform/made.ts";
 import { runCodeNow } from "../../../actors/delivery/transform/output.ts";
-import { RELEASES } from "../../../bench/suite/releases.ts";
+import { RELEASES } from "../../support/releases.ts";
 import { EARLIER_TEMPLATES } from "../../../migrations/transformations/earlier_templates.ts";
 import { rewriteTransformation } from "../../../migrations/transformations/rewrite.ts";
 import { checkoutOf } from "../../support/checkouts.ts";

@@ -1,8 +1,8 @@
 /** An object's storage that the previous release wrote, which is bundled from the repository's history. */
 import assert from "node:assert/strict";
 import { checkoutOf } from "../../support/checkouts.ts";
-import { RELEASES } from "../../../bench/suite/releases.ts";
 import { DAY_MS } from "../../../lib/limits.ts";
+import { RELEASES } from "../../support/releases.ts";
 import { WORKERS_MAIN } from "../../../tools/workers/bundle_worker.ts";
 import {
   type Answer,

@@ -23,7 +23,7 @@ const PROJECT = {
   "CHANGELOG.md": "# Changelog\n\n## Unreleased\n\n- New.\n\n## 1.9.0 - 2026-01-01\n\n- Old.\n",
   "docs/start/node.md": "Get pylota-1.10.0.tgz and pylota-cli-1.10.0.tgz, not pylota-1.9.0.tgz.\n",
   "migrations/versions.ts": 'export default [{ release: "1.9.0" }, { release: "1.10.0" }];\n',
-  "bench/suite/releases.ts": readFileSync(`${ROOT}bench/suite/releases.ts`, "utf8"),
+  "tests/support/releases.ts": readFileSync(`${ROOT}tests/support/releases.ts`, "utf8"),
   "tests/support/snapshots/make.ts": 'Deno.writeTextFileSync("snapshot.txt", "rows");\n',
 };
 
@@ -73,7 +73,7 @@ Deno.test("release: one command tags the release, records its commit and opens t
       assert.equal(show("CHANGELOG.md").includes("## Unreleased"), commit === "HEAD");
       assert.equal(show("snapshot.txt"), "rows");
     }
-    const { RELEASES } = await import(`file://${root}/bench/suite/releases.ts`);
+    const { RELEASES } = await import(`file://${root}/tests/support/releases.ts`);
     assert.equal(RELEASES["1.9.1"], git("rev-parse", "v1.9.1^{commit}"));
     assert.match(readFileSync(`${root}/dist/release/package.tgz`, "utf8"), /1\.9\.1/);
     assert.deepEqual([git("status", "--porcelain"), attempts()], ["", []]);

@@ -5,7 +5,7 @@ import { inspectOutbox, releaseOutbox } from "../../../../actors/outbox/relay/cl
 import { Queue } from "../../../../actors/outbox/relay/queue.ts";
 import { RetainedAges } from "../../../../actors/outbox/relay/retained/ages.ts";
 import { installSql } from "../../../../cli/commands/outbox.ts";
-import { RELEASES } from "../../../../bench/suite/releases.ts";
+import { RELEASES } from "../../../support/releases.ts";
 import { shownAddress } from "../../../../lib/postgres/address.ts";
 import { pgFaultOf } from "../../../../lib/postgres/faults.ts";
 import { postgresPorts } from "../../../../runtimes/deno/sockets.ts";

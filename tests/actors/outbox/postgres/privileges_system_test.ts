@@ -1,7 +1,7 @@
 /** Only roles that were meant to can emit, however the outbox was installed. */
 import assert from "node:assert/strict";
 import { dirname, join } from "node:path";
-import { RELEASES } from "../../../../bench/suite/releases.ts";
+import { RELEASES } from "../../../support/releases.ts";
 import { installSql } from "../../../../cli/commands/outbox.ts";
 import { checkOutboxVersions } from "../../../../cli/doctor/outbox_versions.ts";
 import type { Connection, PgError } from "../../../../lib/postgres/connection.ts";

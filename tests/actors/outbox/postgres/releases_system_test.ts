@@ -1,6 +1,6 @@
 /** `outbox install` upgrades the outbox of every release, and what waited in it is delivered once and in order. */
 import assert from "node:assert/strict";
-import { RELEASES } from "../../../../bench/suite/releases.ts";
+import { RELEASES } from "../../../support/releases.ts";
 import { readOutboxVersion } from "../../../../lib/postgres/outbox_version.ts";
 import { json } from "../../../cli/support.ts";
 import { eventually } from "../../../support/within.ts";

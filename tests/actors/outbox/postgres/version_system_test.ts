@@ -1,7 +1,7 @@
 /** The outbox SQL has a version. The relay and the doctor check it, and the installer never goes back. */
 import assert from "node:assert/strict";
 import { checkOutboxes } from "../../../../actors/doctor/outboxes.ts";
-import { lastRelease } from "../../../../bench/suite/releases.ts";
+import { lastRelease } from "../../../support/releases.ts";
 import { installSql } from "../../../../cli/commands/outbox.ts";
 import { checkOutboxVersions } from "../../../../cli/doctor/outbox_versions.ts";
 import sql from "../../../../lib/postgres/outbox.sql" with { type: "text" };

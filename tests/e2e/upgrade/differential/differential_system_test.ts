@@ -4,7 +4,7 @@
  */
 import assert from "node:assert/strict";
 import { mkdirSync, writeFileSync } from "node:fs";
-import { lastRelease } from "../../../../bench/suite/releases.ts";
+import { lastRelease } from "../../../support/releases.ts";
 import { DESCRIPTIONS } from "../../../../cli/commands/descriptions.ts";
 import { ROOT } from "../../../support/runtime.ts";
 import { needsToolchain } from "../../../support/toolchains.ts";

@@ -4,7 +4,7 @@
  */
 import assert from "node:assert/strict";
 import { Webhook } from "standardwebhooks";
-import { RELEASES } from "../../../../bench/suite/releases.ts";
+import { RELEASES } from "../../../support/releases.ts";
 import { MINUTE_MS } from "../../../../lib/limits.ts";
 import { FORMAT_11 } from "../../../../lib/store/versions/formats.ts";
 import { returning } from "../../../actors/delivery/transform/code.ts";

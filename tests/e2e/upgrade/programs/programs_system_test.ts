@@ -5,7 +5,7 @@
 import assert from "node:assert/strict";
 import { readdirSync, readFileSync } from "node:fs";
 import { pathToFileURL } from "node:url";
-import { lastRelease } from "../../../../bench/suite/releases.ts";
+import { lastRelease } from "../../../support/releases.ts";
 import { makeApi, makeTenant } from "../../process/support/api.ts";
 import { FIRST_KEY, makePlace, startService } from "../../process/support/process.ts";
 import { freePort } from "../../../support/free_port.ts";

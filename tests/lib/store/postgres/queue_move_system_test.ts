@@ -1,7 +1,7 @@
 /** U1: the queue of an older store moves into its table when the store is opened, or the opening says why not. */
 import assert from "node:assert/strict";
 import { checkoutOf } from "../../../support/checkouts.ts";
-import { RELEASES } from "../../../../bench/suite/releases.ts";
+import { RELEASES } from "../../../support/releases.ts";
 import { Connection } from "../../../../lib/postgres/connection.ts";
 import type { Key } from "../../../../lib/store/key.ts";
 import type { Kv } from "../../../../lib/store/kv.ts";

@@ -1,8 +1,7 @@
 /** This release's client sends what the client of every release has left in a Durable Object's outbox. */
 import assert from "node:assert/strict";
 import { mkdir } from "node:fs/promises";
-import { commitHas } from "../../../../bench/snapshots.ts";
-import { RELEASES } from "../../../../bench/suite/releases.ts";
+import { RELEASES } from "../../../support/releases.ts";
 import { keptFolder } from "../../../support/checkouts.ts";
 import { ROOT } from "../../../support/runtime.ts";
 import { runProgram } from "../../../support/within.ts";
@@ -18,7 +17,9 @@ const clientOf = (commit: string): Promise<string> =>
   });
 
 for (const [release, commit] of Object.entries(RELEASES)) {
-  if (!await commitHas(commit, ENTRY)) continue;
+  const entry = await runProgram("git", ["ls-tree", commit, ENTRY], { cwd: ROOT });
+  assert.equal(entry.code, 0, entry.stderr);
+  if (entry.stdout === "") continue;
   Deno.test(
     `outbox: the parked, held and new events of ${release} are sent once and in order`,
     withRig(async (rig) => {
