@@ -1,7 +1,6 @@
 /** Starts the bench's processes, reads their answers, and ends every one of them, also on failure. */
-import { fileURLToPath } from "node:url";
+import { ROOT } from "../tools/test/project_files.ts";
 
-const ROOT = fileURLToPath(new URL("../", import.meta.url));
 const running = new Set<Deno.ChildProcess>();
 
 export interface Spawn {
@@ -9,15 +8,10 @@ export interface Spawn {
   args: string[];
   env?: Record<string, string>;
   cwd?: string;
-  uid?: number;
-  gid?: number;
 }
 
-/** Starts an engine (`roles/role.ts`) with these arguments. */
-export type StartEngine = (args: string[], env?: Record<string, string>) => Deno.ChildProcess;
-
 /** A child with its standard output piped; ended by `stop` or `stopAll` at the latest. */
-export function spawn({ command, args, env, cwd, uid, gid }: Spawn): Deno.ChildProcess {
+export function spawn({ command, args, env, cwd }: Spawn): Deno.ChildProcess {
   const child = new Deno.Command(command, {
     args,
     cwd: cwd ?? ROOT,
@@ -25,8 +19,6 @@ export function spawn({ command, args, env, cwd, uid, gid }: Spawn): Deno.ChildP
     stdin: "null",
     stdout: "piped",
     stderr: "inherit",
-    ...(uid === undefined ? {} : { uid }),
-    ...(gid === undefined ? {} : { gid }),
   }).spawn();
   running.add(child);
   void child.status.then(() => running.delete(child));
@@ -34,18 +26,8 @@ export function spawn({ command, args, env, cwd, uid, gid }: Spawn): Deno.ChildP
 }
 
 /** A file of the project under this Deno, all permissions. `root`: the project's folder, when it is another one than this. */
-export const deno = (
-  file: string,
-  args: string[] = [],
-  env: Record<string, string> = {},
-  root = ROOT,
-): Deno.ChildProcess =>
-  spawn({
-    command: Deno.execPath(),
-    args: ["run", "-A", "--frozen", `${root}${file}`, ...args],
-    env,
-    cwd: root,
-  });
+export const deno = (file: string, root: string = ROOT): Deno.ChildProcess =>
+  spawn({ command: Deno.execPath(), args: ["run", "-A", "--frozen", `${root}${file}`], cwd: root });
 
 /** Resolves with the match as soon as a line matches; the rest of the output is read and dropped. */
 export async function lineOf(child: Deno.ChildProcess, wanted: RegExp): Promise<RegExpExecArray> {
@@ -63,17 +45,6 @@ export async function lineOf(child: Deno.ChildProcess, wanted: RegExp): Promise<
   return await found.promise;
 }
 
-/** Runs to the end; the last line of the output is its answer. */
-export async function answerOf<T>(child: Deno.ChildProcess): Promise<T> {
-  const text = await new Response(child.stdout).text();
-  const { code } = await child.status;
-  const last = text.trim().split("\n").at(-1) ?? "";
-  if (code !== 0 || !last.startsWith("{")) {
-    throw new Error(`Cannot go on: a process ended with code ${code} after: ${text.slice(-2_000)}`);
-  }
-  return JSON.parse(last);
-}
-
 /** Ends a child by its own id, at once with SIGKILL or by its own stop; harder after 10 s. */
 export async function stop(child: Deno.ChildProcess, signal: Deno.Signal = "SIGTERM"): Promise<void> {
   if (!running.has(child)) return;
@@ -84,17 +55,8 @@ export async function stop(child: Deno.ChildProcess, signal: Deno.Signal = "SIGT
   await child.stdout.cancel().catch(() => {});
 }
 
-export async function stopAll(signal: Deno.Signal = "SIGKILL"): Promise<void> {
-  await Promise.all([...running].map((child) => stop(child, signal)));
-}
-
-/** A store behind a URL, with 5 ms a call, as beside the one of Deno Deploy. */
-export async function startRemoteStore(): Promise<
-  { url: string; env: Record<string, string>; child: Deno.ChildProcess }
-> {
-  const child = deno("tests/support/kv_connect/main.ts", ["--port=0", "--latency=5"]);
-  const [, url, token] = await lineOf(child, /PM_STORE=(\S+)\s+export DENO_KV_ACCESS_TOKEN=(\S+)\s/);
-  return { url: url!, env: { DENO_KV_ACCESS_TOKEN: token! }, child };
+export async function stopAll(): Promise<void> {
+  await Promise.all([...running].map((child) => stop(child, "SIGKILL")));
 }
 
 /** The receiver, in its own process: where it listens. */

@@ -9,11 +9,10 @@ import { createServer } from "node:http";
 import process from "node:process";
 import { parseArgs } from "node:util";
 import { RECORD_LINGER_MS } from "../actors/delivery/pipeline/record_linger.ts";
-import { denoHost } from "../runtimes/deno/host.ts";
 import { startReceiver, stopAll } from "./children.ts";
-import { countOf, orExit } from "./flags.ts";
-import { EVENT_TYPE, sleep } from "./payload.ts";
-import { openWorld, TENANT, useHost, type World } from "./world.ts";
+import { countOf, TEXT } from "./flags.ts";
+import { atRate, EVENT_TYPE, inParallel, sleep } from "./payload.ts";
+import { openWorld, TENANT, type World } from "./world.ts";
 
 interface Counts {
   commits: number;
@@ -131,27 +130,11 @@ const small: Append = (world, i) =>
     (tx) => tx.append({ type: EVENT_TYPE, data: { number: i } }),
   );
 
-function flood(events: number, append = large) {
-  return async (world: World) => {
-    let next = 1;
-    const caller = async () => {
-      while (next <= events) await append(world, next++);
-    };
-    await Promise.all(Array.from({ length: 64 }, caller));
-  };
-}
+const flood = (events: number, append: Append = large) => (world: World): Promise<void> =>
+  inParallel(events, 64, (i) => append(world, i + 1));
 
-function steady(events: number, perSecond: number) {
-  return async (world: World) => {
-    const started = performance.now(), appended: Promise<unknown>[] = [];
-    for (let i = 1; i <= events; i++) {
-      const wait = started + i * 1_000 / perSecond - performance.now();
-      if (wait > 0) await sleep(wait);
-      appended.push(world.append(i));
-    }
-    await Promise.all(appended);
-  };
-}
+const steady = (events: number, perSecond: number) => (world: World): Promise<void> =>
+  atRate(events, perSecond, (i) => world.append(i + 1));
 
 /**
  * For one attempt, in the order of the loads. They allow 15 % more mutations and bytes than were measured, and
@@ -168,10 +151,7 @@ const perMillion = (value: number, attempts: number) =>
   Math.round(value / attempts * 1e6).toLocaleString("en");
 
 if (import.meta.main) {
-  useHost(denoHost());
-  const events = orExit(() => {
-    return countOf("events", parseArgs({ options: { events: { type: "string" } } }).values.events, 20_000);
-  });
+  const events = countOf("events", parseArgs({ options: { events: TEXT } }).values.events, 20_000);
   countStores();
   const { origin } = await startReceiver();
   // An endpoint that always failed would count as dead, and be paced.

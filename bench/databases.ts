@@ -1,6 +1,15 @@
 /** Databases that live as long as one measure, on a PostgreSQL server that others may use, too. */
 import { Connection } from "../lib/postgres/connection.ts";
 import { postgresPorts } from "../runtimes/deno/sockets.ts";
+import { PSQL } from "../tests/support/postgres.ts";
+
+/** The settings of a server that is measured. */
+export const DURABLE = {
+  fsync: "on",
+  synchronous_commit: "on",
+  shared_buffers: "256MB",
+  max_wal_size: "4GB",
+};
 
 let made = 0;
 
@@ -20,7 +29,7 @@ export async function inDatabase<T>(
   try {
     return await work(url);
   } finally {
-    await run(server, `drop database ${databaseName(url)} with (force)`);
+    await dropDatabase(server, url);
   }
 }
 
@@ -30,6 +39,14 @@ export async function createDatabase(server: string, template?: string): Promise
   url.pathname = `bench_${++made}`;
   await run(server, `create database bench_${made}${template ? ` template ${databaseName(template)}` : ""}`);
   return url.href;
+}
+
+export const dropDatabase = (server: string, url: string): Promise<void> =>
+  run(server, `drop database ${databaseName(url)} with (force)`);
+
+export async function postgresVersion(): Promise<string> {
+  const { stdout } = await new Deno.Command(PSQL, { args: ["--version"] }).output();
+  return /\d[\d.]*/.exec(new TextDecoder().decode(stdout))?.[0] ?? "of an unknown version";
 }
 
 export async function firstRow(url: string, sql: string): Promise<Record<string, unknown>> {

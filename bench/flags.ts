@@ -1,16 +1,10 @@
 /** The flags that several benchmarks share. A bad value is refused before anything is started. */
+import { whyNoPostgres } from "../tests/support/postgres.ts";
 import { hasNode } from "../tools/test/nodes.ts";
-import { findNode, RUNTIMES, type Runtimes } from "./sides.ts";
+import { findNode, RUNTIMES, type Runtimes, type Store, STORES } from "./sides.ts";
 
-/** What `read` makes of the command line. If it throws, prints the message alone and exits with 2: 1 is a regression. */
-export function orExit<T>(read: () => T): T {
-  try {
-    return read();
-  } catch (error) {
-    console.error((error as Error).message);
-    return Deno.exit(2);
-  }
-}
+/** The kinds of flags, for `parseArgs`. */
+export const TEXT = { type: "string" } as const, SWITCH = { type: "boolean" } as const;
 
 /** A whole number, 1 or more; `otherwise` if the flag is absent. */
 export function countOf(flag: string, text: string | undefined, otherwise: number): number {
@@ -40,4 +34,13 @@ export function runtimesOf(flags: { runtimes?: string | undefined; node?: string
     ? findNode(flags.node)
     : null;
   return { runtimes: chosen ?? (node === null ? ["deno"] : [...RUNTIMES]), node };
+}
+
+/** The stores that `--stores` names. @throws when this machine lacks one of them */
+export function storesOf(text: string | undefined, otherwise: readonly Store[]): Store[] {
+  const stores = choiceOf("stores", text, STORES) ?? [...otherwise];
+  if (stores.includes("postgres") && whyNoPostgres !== null) {
+    throw new Error(`Cannot use --stores "postgres": ${whyNoPostgres}`);
+  }
+  return stores;
 }

@@ -7,7 +7,7 @@ const SIGNALS: Deno.Signal[] = ["SIGINT", "SIGTERM", "SIGHUP"];
 export async function inFolder<T>(work: (dir: string, signal: AbortSignal) => Promise<T>): Promise<T> {
   const control = new AbortController(), { signal } = control;
   const interrupt = () => {
-    control.abort(new Error("Interrupted: what was measured so far is no verdict."));
+    control.abort(new Error("Cannot judge this run: it was interrupted."));
     void stopAll();
   };
   for (const name of SIGNALS) Deno.addSignalListener(name, interrupt);

@@ -1,7 +1,6 @@
 /** `deno task bench NAME`: the benchmarks that are programs of their own. */
 
 const PROGRAMS: Readonly<Record<string, string>> = {
-  console: "./console.ts",
   cost: "./cost.ts",
   fairness: "./hostile/fairness/main.ts",
   fleet: "./fleet/main.ts",
@@ -9,17 +8,14 @@ const PROGRAMS: Readonly<Record<string, string>> = {
   hostile: "./hostile/main.ts",
   neighbour: "./standard/neighbour.ts",
   outbox: "./outbox/main.ts",
-  postgres: "./postgres.ts",
-  process: "./process/main.ts",
   retention: "./standard/retention.ts",
   size: "./size/main.ts",
   sources: "./sources/main.ts",
   svix: "./svix.ts",
-  troubles: "./troubles.ts",
   workers: "./workers/main.ts",
 };
 
-/** The name of the standard load's limits, which are phases of the main benchmark. */
+/** Names the main benchmark's usual phases. */
 export const STANDARD = "standard";
 
 /** Runs a benchmark to its end. @returns its exit code. @throws when no benchmark has the name */

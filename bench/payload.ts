@@ -1,11 +1,10 @@
-/**
- * What every side of the bench sends and how it counts: one realistic event of 1 KB, one signing secret, percentiles.
- * `peers/common.mjs` makes the same bytes for the peers.
- */
+/** What the benchmarks send and how they count: one realistic event of 1 KB, one signing secret, percentiles, loads. */
 import { Buffer } from "node:buffer";
 
 /** The secret every side signs with and the receiver checks. */
 export const SECRET = new Uint8Array(Buffer.from("MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw"));
+export const MASTER_KEY = new Uint8Array(32).fill(7);
+export const HASH_KEY = new Uint8Array(32).fill(9);
 export const EVENT_TYPE = "invoice.paid";
 
 /** Wall clock in ms with its fraction: comparable between processes of one machine. */
@@ -39,7 +38,7 @@ export function invoice(i: number): Record<string, unknown> {
   };
 }
 
-/** The same inside an envelope, for the side that has no system around it. */
+/** The same inside an envelope. */
 export function envelope(i: number): string {
   return JSON.stringify({
     id: `evt_01BENCH${String(i).padStart(19, "0")}`,
@@ -56,7 +55,6 @@ export function envelope(i: number): string {
 export interface Spread {
   count: number;
   p50: number;
-  p90: number;
   p99: number;
   max: number;
 }
@@ -65,7 +63,7 @@ export interface Spread {
 export function spread(values: readonly number[]): Spread {
   const sorted = Float64Array.from(values).sort();
   const at = (p: number) => round(sorted[Math.min(sorted.length - 1, Math.floor(p * sorted.length))] ?? NaN);
-  return { count: sorted.length, p50: at(0.5), p90: at(0.9), p99: at(0.99), max: at(1) };
+  return { count: sorted.length, p50: at(0.5), p99: at(0.99), max: at(1) };
 }
 
 const round = (x: number): number => Math.round(x * 1_000) / 1_000;
@@ -80,7 +78,7 @@ export function median(values: readonly number[]): number {
  * How many go before the `n` that are measured, on every side: a service runs for days, so its code is compiled by then. With 2,000
  * the compiler is still at work in half of a phase.
  */
-export const warmUp = (n: number, instances = 1): number => instances * Math.min(Math.ceil(n / 2), 10_000);
+export const warmUp = (n: number): number => Math.min(Math.ceil(n / 2), 10_000);
 
 /** Runs `one(i)` for i in 0..n-1 with `callers` in flight. */
 export async function inParallel(

@@ -1,18 +1,14 @@
 /**
  * The far side of every measure, in a process of its own: HTTP/1.1 framing by hand on `node:net`, so that it takes as little
- * as possible of the machine. Prints its port. Same for us, for the bare loop and for the peers.
+ * as possible of the machine. Prints its port.
  *
- * `POST /hook/…` answers 204. `/hang/…` takes the request and never answers. `/hold/…` counts and never answers.
- * `GET /stats` → `Stats`, `GET /stats?skip=N` with `first` after the first N. `GET /arrived?unique=N` answers when N different
- * deliveries have arrived, so that nobody has to ask again and again while the machine is measured. `POST /reset` forgets.
- * `POST /slow/…` answers 204 after 100 ms. `POST /listen?count=N[&certificates=FOLDER]` opens N more ports, with TLS if
- * given certificates, and returns them.
+ * `POST /hook/…` answers 204, and `POST /hang/…` never answers. `GET /stats` → `Stats`. `GET /arrived?unique=N` answers when N
+ * different deliveries have arrived, so that nobody has to ask again and again while the machine is measured. `POST /reset`
+ * forgets. `POST /listen?count=N` opens N more ports, and returns them.
  * One signature in 64 is checked with the real secret.
  */
 import { Buffer } from "node:buffer";
-import { readFileSync } from "node:fs";
 import net from "node:net";
-import tls from "node:tls";
 import { header, isSigned, readRequests } from "./http/requests.ts";
 import { nowMs, type Spread, spread } from "./payload.ts";
 
@@ -26,36 +22,26 @@ export interface Stats {
   checked: number;
   bad: number;
   hung: number;
-  /** Wall clock in ms of the first and the last unique POST, and of the first repeat; 0: none. */
-  first: number;
+  /** Wall clock in ms of the last unique POST; 0: none. */
   last: number;
-  firstRepeat: number;
   /** `sent_at` to receipt, ms. */
   latency: Spread;
 }
 
 const NO_CONTENT = Buffer.from("HTTP/1.1 204 No Content\r\n\r\n");
-const SLOW_MS = 100;
 const SENT_AT = Buffer.from('"sent_at":');
 
-let seen: Set<string>, latencies: number[], receipts: number[];
-let counts: Omit<Stats, "unique" | "latency" | "first" | "last">;
+let seen: Set<string>, latencies: number[];
+let counts: Omit<Stats, "unique" | "latency">;
 let waiting: { unique: number; socket: net.Socket }[] = [];
 
 function reset(): void {
   seen = new Set();
   latencies = [];
-  receipts = [];
-  counts = { posts: 0, repeats: 0, bytes: 0, checked: 0, bad: 0, hung: 0, firstRepeat: 0 };
+  counts = { posts: 0, repeats: 0, bytes: 0, checked: 0, bad: 0, hung: 0, last: 0 };
 }
 
-const stats = (skip: number): Stats => ({
-  ...counts,
-  unique: seen.size,
-  first: receipts[skip] ?? 0,
-  last: receipts.at(-1) ?? 0,
-  latency: spread(latencies),
-});
+const stats = (): Stats => ({ ...counts, unique: seen.size, latency: spread(latencies) });
 
 function count(path: string, head: string, body: Buffer): void {
   const at = nowMs();
@@ -64,12 +50,11 @@ function count(path: string, head: string, body: Buffer): void {
   counts.posts++;
   if (seen.has(name)) {
     counts.repeats++;
-    counts.firstRepeat ||= at;
     return;
   }
   seen.add(name);
   counts.bytes += body.length;
-  receipts.push(at);
+  counts.last = at;
   if (waiting.some(({ unique }) => unique === seen.size)) tellArrived();
   const mark = body.indexOf(SENT_AT);
   if (mark >= 0) latencies.push(at - parseFloat(body.toString("latin1", mark + SENT_AT.length, mark + 40)));
@@ -88,18 +73,16 @@ function answer(socket: net.Socket, path: string, head: string, body: Buffer): v
   if (path.startsWith("/arrived")) {
     waiting.push({ unique: Number(path.split("unique=")[1]), socket });
     tellArrived();
-  } else if (path.startsWith("/stats") || path === "/reset") {
+  } else if (path === "/stats" || path === "/reset") {
     if (path === "/reset") reset();
-    writeJson(socket, stats(Number(path.split("skip=")[1] ?? 0)));
+    writeJson(socket, stats());
   } else if (path.startsWith("/listen?")) {
-    const query = new URLSearchParams(path.split("?")[1]);
-    const ports = Array.from({ length: Number(query.get("count")) }, () => listen(query.get("certificates")));
+    const ports = Array.from({ length: Number(path.split("count=")[1]) }, listen);
     void Promise.all(ports).then((all) => writeJson(socket, all));
   } else if (path.startsWith("/hang/")) counts.hung++;
   else {
     count(path, head, body);
-    if (path.startsWith("/slow/")) setTimeout(() => socket.write(NO_CONTENT), SLOW_MS);
-    else if (!path.startsWith("/hold/")) socket.write(NO_CONTENT);
+    socket.write(NO_CONTENT);
   }
 }
 
@@ -113,12 +96,9 @@ function writeJson(socket: net.Socket, value: unknown): void {
 const serve = (socket: net.Socket): void =>
   readRequests(socket, (path, head, body) => answer(socket, path, head, body));
 
-/** Opens a free port. @param certificates for TLS, a folder with `cert.pem` and `key.pem` */
-function listen(certificates: string | null): Promise<number> {
-  const pem = (name: string) => readFileSync(`${certificates}/${name}.pem`);
-  const server = certificates === null
-    ? net.createServer({ noDelay: true }, serve)
-    : tls.createServer({ noDelay: true, cert: pem("cert"), key: pem("key") }, serve);
+/** Opens a free port. */
+function listen(): Promise<number> {
+  const server = net.createServer({ noDelay: true }, serve);
   return new Promise((resolve) =>
     server.listen(0, "127.0.0.1", 1_024, () => resolve((server.address() as net.AddressInfo).port))
   );
@@ -126,5 +106,5 @@ function listen(certificates: string | null): Promise<number> {
 
 if (import.meta.main) {
   reset();
-  console.log(`READY ${await listen(null)}`);
+  console.log(`READY ${await listen()}`);
 }

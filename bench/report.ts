@@ -1,5 +1,4 @@
 /** Prints what was measured: a JSON line for machines as each thing is known, and a table for people at the end. */
-import type { Change } from "./changes.ts";
 import type { Line } from "./measures.ts";
 
 export const UNSURE =
@@ -9,6 +8,7 @@ export const say = (fact: Record<string, unknown>): void => console.log(JSON.str
 
 /** Prints the table; returns the names of the measures that broke their limits. */
 export function report(lines: readonly Line[]): string[] {
+  if (lines.length === 0) return [];
   const rows = lines.map((line) => [
     line.name,
     `${range(line.value)} ${line.unit}`,
@@ -21,30 +21,6 @@ export function report(lines: readonly Line[]): string[] {
   const missed = lines.filter((line) => line.met === "NO").map((line) => line.name);
   for (const name of missed) console.log(`missed: ${name}`);
   return missed;
-}
-
-/** Prints the table of two sides; returns the names of what is worse than it may be. */
-export function reportChanges(changes: readonly Change[], commit: string, tree: string): string[] {
-  const rows = changes.map(({ name, unit, now, before, cost, held }) => [
-    name,
-    `${figure(now.median)} ${unit}`,
-    `${figure(before.median)} ${unit}`,
-    `${change(cost.median)} [${change(cost.min)} to ${change(cost.max)}]`,
-    held,
-  ]);
-  console.log(
-    "\n" + table([["measure", tree, commit, "median change [over the rounds]", "held"], ...rows]),
-  );
-  if (changes.some(({ held }) => held === "unsure")) console.log(UNSURE);
-  const worse = changes.filter(({ held }) => held === "NO").map(({ name }) => name);
-  for (const name of worse) console.log(`worse: ${name}`);
-  return worse;
-}
-
-/** A cost against another, in words. */
-export function change(cost: number): string {
-  const percent = Math.round((cost - 1) * 100);
-  return percent === 0 ? "same" : percent > 0 ? `worse by ${percent} %` : `better by ${-percent} %`;
 }
 
 /** Columns padded to their widest cell, two spaces apart. */

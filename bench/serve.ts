@@ -1,12 +1,10 @@
-/** Measures the real service as a process: the time until it is ready, and its memory with all its threads. */
+/** Starts the real service as a process, and looks after its store's files. */
+import { existsSync } from "node:fs";
+import { rm } from "node:fs/promises";
 import { SECOND_MS } from "../lib/limits.ts";
 import { freePort } from "../tests/support/free_port.ts";
-import { spawn, stop } from "./children.ts";
-import { sleep } from "./payload.ts";
-import { serviceEnv } from "./recovery.ts";
-import { peakRssMb } from "./roles/memory.ts";
-import { forget, stats } from "./roles/receipts.ts";
-import type { Found } from "./roles/role.ts";
+import { spawn } from "./children.ts";
+import { HASH_KEY, MASTER_KEY, sleep } from "./payload.ts";
 import type { Side } from "./sides.ts";
 
 const POLL_MS = 10;
@@ -19,37 +17,31 @@ interface Target {
   origin: string;
 }
 
-/** From the command to the first 200 of `GET /ready`. */
-export async function startUp(side: Side, target: Target): Promise<Found> {
-  const { child, readyMs } = await serve(side, target);
-  await stop(child);
-  return { readyMs };
+/** The settings of a service that can read the rows which a benchmark has seeded. */
+export const serviceEnv = (file: string, origin: string): Record<string, string> => ({
+  PM_ENV: "local",
+  PM_PORT: "0",
+  PM_STORE: file,
+  PM_MASTER_KEY: MASTER_KEY.toBase64(),
+  PM_HASH_KEY: HASH_KEY.toBase64(),
+  PM_KEY_PEPPER: new Uint8Array(32).fill(11).toBase64(),
+  PM_ALLOWED_TARGETS: new URL(origin).host,
+});
+
+export async function copyStore(from: string, to: string): Promise<void> {
+  for (const suffix of ["", "-wal"]) {
+    if (existsSync(from + suffix)) await Deno.copyFile(from + suffix, to + suffix);
+  }
 }
 
-/** The same on a store with a due backlog, and the peak resident memory after it has delivered for `seconds`. */
-export async function overBacklog(
-  side: Pick<Side, "name" | "serve">,
-  target: Target,
-  seconds: number,
-): Promise<Found> {
-  await forget(target.origin);
-  const { child, readyMs, assertRunning } = await serve(side, target);
-  await sleep(seconds * SECOND_MS);
-  assertRunning();
-  const peak = peakRssMb(child.pid);
-  await stop(child);
-  const { unique, bad } = await stats(target.origin);
-  if (unique === 0 || bad > 0) {
-    throw new Error(
-      `Cannot trust this run: ${side.name} delivered ${unique}, ${bad} with a wrong signature.`,
-    );
-  }
-  return { readyMs, peakRssMb: peak, deliveries: unique };
+export async function removeStore(file: string): Promise<void> {
+  for (const suffix of ["", "-wal", "-shm"]) await rm(file + suffix, { force: true });
 }
 
 export interface Serving {
   child: Deno.ChildProcess;
   port: number;
+  /** From the command to the first 200 of `GET /ready`. */
   readyMs: number;
   assertRunning(): void;
 }

@@ -1,12 +1,14 @@
-/** The two runtimes as the benchmark starts them. */
-import { pathToFileURL } from "node:url";
-import { type Bundle, type bundle, ROOT } from "../tools/build/bundle.ts";
+/** The runtimes and stores, and how a benchmark starts the service on each runtime. */
+import { ROOT } from "../tools/build/bundle.ts";
 import { inspectNode, type NodeBinary, requireNode, SUPPORTED_NODE } from "../tools/test/nodes.ts";
-import { deno, type Spawn, spawn, type StartEngine } from "./children.ts";
+import { deno, type Spawn } from "./children.ts";
 
 export const RUNTIMES = ["deno", "node"] as const;
 export type Runtime = typeof RUNTIMES[number];
 export const RUNTIME_NAMES: Record<Runtime, string> = { deno: "Deno", node: "Node" };
+
+export const STORES = ["file", "postgres"] as const;
+export type Store = typeof STORES[number];
 
 export interface Runtimes {
   runtimes: Runtime[];
@@ -17,7 +19,6 @@ export interface Runtimes {
 export interface Side {
   name: Runtime;
   version: string;
-  engine: StartEngine;
   /** The service, as a user starts it. */
   serve: Pick<Spawn, "command" | "args" | "cwd" | "env">;
 }
@@ -33,11 +34,10 @@ export function findNode(path: string | undefined): NodeBinary {
 /** The chosen runtimes, Deno first. */
 export async function sidesOf(
   { runtimes, node }: Runtimes,
-  dir: string,
   root: string = ROOT,
 ): Promise<Side[]> {
   return await Promise.all(
-    runtimes.map((name) => name === "deno" ? denoSide(root) : buildNodeSide(node!, dir, root)),
+    runtimes.map((name) => name === "deno" ? denoSide(root) : buildNodeSide(node!, root)),
   );
 }
 
@@ -49,28 +49,21 @@ export function denoSide(root: string = ROOT): Side {
   return {
     name: "deno",
     version: Deno.version.deno,
-    engine: (args, env) => deno("bench/engine.ts", args, env, root),
     serve: { command: Deno.execPath(), args, cwd: root },
   };
 }
 
-/** Bundles a program of the copy in `root` with the tools of that copy. */
-export async function bundleIn(root: string, entry: string, folder: string): Promise<Bundle> {
-  const tools: { bundle: typeof bundle } = await import(pathToFileURL(`${root}tools/build/bundle.ts`).href);
-  return await tools.bundle(entry, folder);
+/** Builds the package of the copy in `root` into its `dist/`. */
+export async function buildIn(root: string): Promise<void> {
+  const { success } = await deno("tools/build.ts", root).output();
+  if (!success) throw new Error(`Cannot measure: deno task build failed in ${root}.`);
 }
 
-/** Builds with the tools of the copy in `root`: its package in its `dist/`, and its engine in `dir`. */
-export async function buildNodeSide(node: NodeBinary, dir: string, root: string = ROOT): Promise<Side> {
-  const [build, { main }] = await Promise.all([
-    deno("tools/build.ts", [], {}, root).output(),
-    bundleIn(root, "bench/node_engine.ts", `${dir}/engine`),
-  ]);
-  if (!build.success) throw new Error("Cannot measure: deno task build failed.");
+export async function buildNodeSide(node: NodeBinary, root: string = ROOT): Promise<Side> {
+  await buildIn(root);
   return {
     name: "node",
     version: node.version,
-    engine: (args, env = {}) => spawn({ command: node.path, args: [main, ...args], env }),
     serve: { command: node.path, args: ["bin/pylota-webhooks.cjs", "serve"], cwd: root },
   };
 }

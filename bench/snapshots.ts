@@ -1,23 +1,14 @@
 /** The project's files in folders of their own: as a commit has them, and as they are now. */
 import { dirname } from "node:path";
-import { fileURLToPath } from "node:url";
+import { ROOT } from "../tools/test/project_files.ts";
 
-const ROOT = fileURLToPath(new URL("../", import.meta.url));
-const ENGINE = "bench/engine.ts";
-
-/** The full id of a commit that can be measured. @throws with the reason when it cannot. */
+/** The full id of a commit. @throws when none has the name */
 export async function findCommit(name: string): Promise<string> {
   const found = await git("rev-parse", "--verify", "--quiet", "--end-of-options", `${name}^{commit}`);
   if (found === null) {
     throw new Error(`Cannot measure against "${name}": no commit of this repository has that name.`);
   }
-  const id = found.trim();
-  if (await git("cat-file", "-e", `${id}:${ENGINE}`) === null) {
-    throw new Error(
-      `Cannot measure against "${name}": that commit has no ${ENGINE}, which is what is run there.`,
-    );
-  }
-  return id;
+  return found.trim();
 }
 
 export const listTags = async (): Promise<string[]> => (await git("tag", "--list", "v*"))?.split("\n") ?? [];

@@ -7,30 +7,35 @@
  * ratios towards 1.
  */
 import { parseArgs } from "node:util";
-import { Pool } from "undici";
 import { expecting, makeApi } from "../tests/e2e/process/support/api.ts";
 import { FIRST_KEY, makePlace, startService } from "../tests/e2e/process/support/process.ts";
+import { Producer } from "./http/producer.ts";
 import { cpuTimeOf } from "./http/usage.ts";
 import { atLeast } from "./limits.ts";
-import { judge, type Measure, of, quotient, relative, type Round } from "./measures.ts";
+import { type Found, judge, type Measure, of, quotient, relative, type Round } from "./measures.ts";
 import { EVENT_TYPE, inParallel, invoice } from "./payload.ts";
 import { report, say } from "./report.ts";
-import { countOf, orExit } from "./flags.ts";
-import type { Found } from "./roles/role.ts";
+import { countOf, TEXT } from "./flags.ts";
 
 const APP = "customer_42";
 
 interface Way {
   path: string;
+  status: number;
   body(data: object, id: string): object;
   /** What a random idempotency key begins with. Absent: it sends none. */
   keyPrefix?: string;
 }
 
-const EVENTS: Way = { path: "/v1/events", body: (data) => ({ tenant: APP, type: EVENT_TYPE, data }) };
+const EVENTS: Way = {
+  path: "/v1/events",
+  status: 201,
+  body: (data) => ({ tenant: APP, type: EVENT_TYPE, data }),
+};
 /** As the SDKs send it since 1.99. Earlier ones get the payload back. */
 const MESSAGES: Way = {
   path: `/api/v1/app/${APP}/msg?with_content=false`,
+  status: 202,
   body: (payload) => ({ eventType: EVENT_TYPE, payload }),
 };
 const WAYS: Record<string, Way> = {
@@ -62,19 +67,18 @@ const MEASURES: Measure[] = [
   })),
 ];
 
-async function flood(pool: Pool, pid: number, way: Way, requests: number, callers: number): Promise<Found> {
+async function flood(
+  producer: Producer,
+  pid: number,
+  way: Way,
+  requests: number,
+  callers: number,
+): Promise<Found> {
   const began = performance.now(), cpuBefore = cpuTimeOf(pid).allUs;
-  await inParallel(requests, callers, async (i) => {
-    const id = crypto.randomUUID();
-    const headers = {
-      authorization: `Bearer ${FIRST_KEY}`,
-      "content-type": "application/json",
-      ...way.keyPrefix && { "idempotency-key": way.keyPrefix + id },
-    };
-    const body = JSON.stringify(way.body(invoice(i), id));
-    const response = await pool.request({ method: "POST", path: way.path, headers, body });
-    const text = await response.body.text();
-    if (response.statusCode >= 300) throw new Error(`Cannot trust this run: ${way.path} answered ${text}`);
+  await inParallel(requests, callers, (i) => {
+    const id = crypto.randomUUID(), body = JSON.stringify(way.body(invoice(i), id));
+    const idempotencyKey = way.keyPrefix && way.keyPrefix + id;
+    return producer.post({ path: way.path, key: FIRST_KEY, body, idempotencyKey, status: way.status });
   });
   return {
     perSecond: 1_000 * requests / (performance.now() - began),
@@ -86,33 +90,26 @@ async function measure(rounds: number, requests: number, callers: number): Promi
   await using place = await makePlace();
   const limits = { PM_EVENTS_PER_SECOND: "0", PM_EVENT_BYTES_PER_SECOND: "0" };
   await using service = await startService({ ...place.env, ...limits, PM_SVIX_API: "on", PM_LOG: "warn" });
-  const port = place.env.PM_PORT!, pool = new Pool(`http://127.0.0.1:${port}`, { connections: callers });
+  const port = place.env.PM_PORT!;
+  using producer = new Producer(Number(port));
   await expecting(201, makeApi(port, FIRST_KEY)("POST", "/api/v1/app", { name: APP, uid: APP }));
   const found: Round[] = [], ways = Object.entries(WAYS);
   // Round 0 is the warm-up.
   for (let index = 0; index <= rounds; index++, ways.reverse()) {
-    const round: Round = { bare: [], phases: {} };
+    const round: Round = {};
     for (const [name, way] of ways) {
-      round.phases[name] = await flood(pool, service.child.pid, way, requests, callers);
-      if (index > 0) say({ round: index, phase: name, ...round.phases[name] });
+      round[name] = await flood(producer, service.child.pid, way, requests, callers);
+      if (index > 0) say({ round: index, phase: name, ...round[name] });
     }
     if (index > 0) found.push(round);
   }
-  await pool.close();
   return found;
 }
 
-const sizes = orExit(() => {
-  const text = { type: "string" } as const;
-  const { values: flags } = parseArgs({
-    args: Deno.args,
-    options: { rounds: text, requests: text, callers: text },
-  });
-  return [
-    countOf("rounds", flags.rounds, 8),
-    countOf("requests", flags.requests, 3_000),
-    countOf("callers", flags.callers, 32),
-  ] as const;
-});
-const rounds = await measure(...sizes);
+const flags = parseArgs({ options: { rounds: TEXT, requests: TEXT, callers: TEXT } }).values;
+const rounds = await measure(
+  countOf("rounds", flags.rounds, 8),
+  countOf("requests", flags.requests, 3_000),
+  countOf("callers", flags.callers, 32),
+);
 Deno.exit(report(judge(MEASURES, rounds)).length > 0 ? 1 : 0);

@@ -2,9 +2,8 @@
 import { readdir } from "node:fs/promises";
 import { makeApi } from "../../tests/e2e/process/support/api.ts";
 import { usageOf } from "../http/store_usage.ts";
-import { cpuTimeOf } from "../http/usage.ts";
-import { peakRssMb } from "../roles/memory.ts";
-import type { Found } from "../roles/role.ts";
+import { cpuTimeOf, peakRssMb } from "../http/usage.ts";
+import type { Found } from "../measures.ts";
 import type { Receivers } from "./receivers/client.ts";
 import { type Host, LONG_KEEP_ALIVE_MS } from "./receivers/hosts.ts";
 import type { HostCounts } from "./receivers/receiver.ts";

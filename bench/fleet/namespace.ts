@@ -6,8 +6,11 @@ import { stdout } from "node:process";
 import { deserialize, serialize } from "node:v8";
 import { inNetwork, unshareArgs } from "../../tests/runtimes/deno/platform/own_network.ts";
 import { spawn } from "../children.ts";
+import { inFolder } from "../folder.ts";
 import type { Round } from "../measures.ts";
+import { buildReceivers } from "./receivers/client.ts";
 import { NETWORK } from "./receivers/hosts.ts";
+import { type Build, buildPackage } from "./service/packages.ts";
 
 const SET_UP = [
   `ip route add local ${NETWORK} dev lo`,
@@ -51,6 +54,21 @@ export async function runInNamespace(plan: object, dir: string, module: string):
     throw new Error("Cannot measure: a phase failed, as shown above.");
   }
   return deserialize(await Deno.readFile(`${dir}/${RESULT_FILE}`));
+}
+
+/** Builds the plan's packages and the receivers in a temporary folder, and runs the rounds of `module` there. */
+export async function measurePackages(
+  plan: { builds: readonly Build[]; profiles?: string | undefined },
+  module: string,
+): Promise<Round[]> {
+  await requireNamespace();
+  if (plan.profiles) await Deno.mkdir(plan.profiles, { recursive: true });
+  return await inFolder(async (dir, signal) => {
+    await buildReceivers(dir);
+    for (const build of plan.builds) await buildPackage(build, dir);
+    signal.throwIfAborted();
+    return await runInNamespace(plan, dir, module);
+  });
 }
 
 if (import.meta.main) {

@@ -2,10 +2,8 @@
 import { resolve } from "node:path";
 import { parseArgs } from "node:util";
 import type { NodeBinary } from "../../tools/test/nodes.ts";
-import type { Store } from "../http/targets.ts";
-import { choiceOf, countOf } from "../flags.ts";
-import { findNode, type Runtime, RUNTIMES } from "../sides.ts";
-import { storesOf } from "../suite/plan.ts";
+import { choiceOf, countOf, storesOf, SWITCH, TEXT } from "../flags.ts";
+import { findNode, type Runtime, RUNTIMES, type Store } from "../sides.ts";
 import { errors, hanging, workers } from "./phases/one_tenant.ts";
 import type { Phase, Sizes } from "./phases/phase.ts";
 import { resend } from "./phases/resend.ts";
@@ -32,7 +30,6 @@ export type PhaseName = keyof typeof PHASES;
 const FULL = { rounds: 3, tenants: 1_000, timePercent: 100, quietMs: 2_000 };
 const QUICK = { rounds: 1, tenants: 100, timePercent: 10, quietMs: 0 };
 
-const TEXT = { type: "string" } as const, SWITCH = { type: "boolean" } as const;
 const OPTIONS = {
   baseline: TEXT,
   "no-baseline": SWITCH,

@@ -1,9 +1,8 @@
 /** Runs the rounds. In each phase the builds take turns, and their order alternates from round to round. */
 import { seeded } from "../../tests/support/manual_time.ts";
-import { type Round, slot } from "../measures.ts";
+import { type Found, type Round, slot } from "../measures.ts";
 import { quiet } from "../quiet.ts";
 import { say } from "../report.ts";
-import type { Found } from "../roles/role.ts";
 import { type PhaseName, PHASES, type Plan, sideOf } from "./plan.ts";
 import { startReceivers } from "./receivers/client.ts";
 import { Installation } from "./service/installation.ts";
@@ -32,13 +31,13 @@ export async function runRounds(plan: Plan, dir: string): Promise<Round[]> {
   });
   const rounds: Round[] = [];
   for (let round = 1; round <= plan.rounds; round++, sides.reverse()) {
-    const phases: Round["phases"] = {};
+    const results: Round = {};
     for (const phase of plan.phases) {
       for (const [side, installation] of sides) {
-        phases[slot(phase, side)] = await runPhase(plan, installation, { round, phase, side });
+        results[slot(phase, side)] = await runPhase(plan, installation, { round, phase, side });
       }
     }
-    rounds.push({ bare: [], phases });
+    rounds.push(results);
   }
   return rounds;
 }

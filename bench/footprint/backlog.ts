@@ -1,14 +1,14 @@
 /** The phase `backlog`: the start and the peak memory of a service on a file in which many deliveries are due. */
-import { existsSync } from "node:fs";
-import { ROOT } from "../../tools/build/bundle.ts";
-import { startReceiver } from "../children.ts";
+import { SECOND_MS } from "../../lib/limits.ts";
+import { startReceiver, stop } from "../children.ts";
 import { type Installation, packagedSide } from "../fleet/service/installation.ts";
-import { type Build, WORKING_TREE } from "../fleet/service/packages.ts";
-import { makeOurs, removeStore } from "../ours.ts";
+import { peakRssMb } from "../http/usage.ts";
+import type { Found } from "../measures.ts";
+import { sleep } from "../payload.ts";
 import { quiet } from "../quiet.ts";
-import { say } from "../report.ts";
-import type { Found } from "../roles/role.ts";
-import { overBacklog } from "../serve.ts";
+import { forget, stats } from "../receipts.ts";
+import { copyStore, removeStore, serve } from "../serve.ts";
+import { seedBacklog } from "./seed.ts";
 
 export interface BacklogSizes {
   pending: number;
@@ -17,26 +17,27 @@ export interface BacklogSizes {
 
 const QUIET_MS = 3_000;
 
-/** A build's own engine seeds its store, because an older release may not read the working tree's rows. */
-export const sourceOf = (build: Build, dir: string): string =>
-  build === WORKING_TREE ? ROOT : `${dir}/source/`;
-
-/** Each build's seeded store, and the receiver that its endpoints name. */
-const seeded = new Map<Build, { file: string; origin: string }>();
+/** The receiver that the seeded store's endpoints name. */
+let origin: string | undefined;
 
 export async function backlog({ options }: Installation, sizes: BacklogSizes): Promise<Found> {
-  const { build, dir } = options, copy = `${dir}/backlog.db`;
-  if (!seeded.has(build)) {
-    const { origin } = await startReceiver(), file = `${dir}/backlog-${build}.db`;
-    const ours = makeOurs(dir, origin, sourceOf(build, dir));
-    say({ phase: "seed", build, ...await ours.phase("seed_due", { n: sizes.pending, file }) });
-    seeded.set(build, { file, origin });
+  const seeded = `${options.dir}/seeded.db`, file = `${options.dir}/backlog.db`;
+  if (origin === undefined) {
+    ({ origin } = await startReceiver());
+    await seedBacklog(seeded, origin, sizes.pending);
   }
-  const { file, origin } = seeded.get(build)!;
-  for (const suffix of ["", "-wal"]) {
-    if (existsSync(file + suffix)) await Deno.copyFile(file + suffix, copy + suffix);
-  }
+  await copyStore(seeded, file);
   await quiet(QUIET_MS);
-  return await overBacklog(packagedSide(options), { file: copy, origin }, sizes.backlogSeconds)
-    .finally(() => removeStore(copy));
+  await forget(origin);
+  const { child, readyMs, assertRunning } = await serve(packagedSide(options), { file, origin });
+  await sleep(sizes.backlogSeconds * SECOND_MS);
+  assertRunning();
+  const peak = peakRssMb(child.pid);
+  await stop(child);
+  await removeStore(file);
+  const { unique, bad } = await stats(origin);
+  if (unique === 0 || bad > 0) {
+    throw new Error(`Cannot trust this run: ${unique} were delivered, ${bad} with a wrong signature.`);
+  }
+  return { readyMs, peakRssMb: peak, deliveries: unique };
 }

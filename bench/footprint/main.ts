@@ -3,25 +3,20 @@
  * limit is broken, and with 2 when it cannot measure. `bench/README.md` explains the phases and the flags.
  */
 import { parseArgs } from "node:util";
-import { requireNamespace, runInNamespace } from "../fleet/namespace.ts";
-import { buildReceivers } from "../fleet/receivers/client.ts";
-import { baselineOf, buildPackage, commitOf, WORKING_TREE } from "../fleet/service/packages.ts";
-import { inFolder } from "../folder.ts";
+import { measurePackages } from "../fleet/namespace.ts";
+import { baselineOf, WORKING_TREE } from "../fleet/service/packages.ts";
 import { conditions } from "../http/figures.ts";
-import { postgresVersion } from "../http/run.ts";
+import { postgresVersion } from "../databases.ts";
 import { judge } from "../measures.ts";
 import { report } from "../report.ts";
-import { choiceOf, countOf } from "../flags.ts";
+import { choiceOf, countOf, SWITCH, TEXT } from "../flags.ts";
 import { findNode, RUNTIMES } from "../sides.ts";
-import { unpackCommit } from "../snapshots.ts";
-import { sourceOf } from "./backlog.ts";
 import { type PhaseName, PHASES, type Plan } from "./phases.ts";
 import { footprintMeasures } from "./targets.ts";
 
 /** The minute includes one of the service's sweeps. */
 const FULL = { rounds: 3, pending: 1_000_000, backlogSeconds: 60 };
 const QUICK = { rounds: 1, pending: 20_000, backlogSeconds: 3 };
-const TEXT = { type: "string" } as const, SWITCH = { type: "boolean" } as const;
 const OPTIONS = { baseline: TEXT, node: TEXT, only: TEXT, quick: SWITCH, rounds: TEXT, runtimes: TEXT };
 
 async function parsePlan(args: string[]): Promise<Plan> {
@@ -43,16 +38,8 @@ async function parsePlan(args: string[]): Promise<Plan> {
 
 /** @returns the exit code */
 async function benchFootprint(plan: Plan): Promise<number> {
-  await requireNamespace();
-  const rounds = await inFolder(async (dir, signal) => {
-    await buildReceivers(dir);
-    for (const build of [plan.baseline, WORKING_TREE]) await buildPackage(build, dir);
-    if (plan.phases.includes("backlog")) {
-      await unpackCommit(commitOf(plan.baseline), sourceOf(plan.baseline, dir));
-    }
-    signal.throwIfAborted();
-    return await runInNamespace(plan, dir, import.meta.resolve("./phases.ts"));
-  });
+  const builds = [plan.baseline, WORKING_TREE];
+  const rounds = await measurePackages({ ...plan, builds }, import.meta.resolve("./phases.ts"));
   const versions = [`Node ${plan.node.version} and PostgreSQL ${await postgresVersion()}`];
   if (plan.runtimes.includes("deno")) versions.unshift(`Deno ${Deno.version.deno}`);
   console.log(`\n${conditions(rounds.length, versions, ["footprint", ...Deno.args])}`);
@@ -60,9 +47,4 @@ async function benchFootprint(plan: Plan): Promise<number> {
   return report(judge(measures, rounds)).length > 0 ? 1 : 0;
 }
 
-try {
-  Deno.exit(await benchFootprint(await parsePlan(Deno.args)));
-} catch (error) {
-  console.error((error as Error).message);
-  Deno.exit(2);
-}
+Deno.exit(await benchFootprint(await parsePlan(Deno.args)));

@@ -1,6 +1,6 @@
 /** Samples another process's memory, from Linux's `/proc`. */
 import { median, sleep } from "../payload.ts";
-import type { Found } from "../roles/role.ts";
+import type { Found } from "../measures.ts";
 
 const SAMPLE_MS = 250;
 

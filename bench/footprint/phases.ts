@@ -17,10 +17,9 @@ import { drive, LOADS } from "../http/loads.ts";
 import { NO_LIMITS, openReceivers, STANDARD_TENANTS } from "../http/session.ts";
 import { createEventType, createTenants } from "../http/tenants.ts";
 import { cpuPerEvent, cpuTimeOf } from "../http/usage.ts";
-import { type Round, slot } from "../measures.ts";
+import { type Found, type Round, slot } from "../measures.ts";
 import { median, sleep } from "../payload.ts";
 import { say } from "../report.ts";
-import type { Found } from "../roles/role.ts";
 import { serve } from "../serve.ts";
 import type { Runtime } from "../sides.ts";
 import { order, ORDER_TYPE } from "../standard/order.ts";
@@ -55,17 +54,19 @@ export async function runRounds(plan: Plan, dir: string): Promise<Round[]> {
   );
   const rounds: Round[] = [];
   for (let round = 1; round <= plan.rounds; round++, sides.reverse()) {
-    const phases: Round["phases"] = {};
+    const results: Round = {};
     for (const phase of plan.phases) {
       for (const installation of sides) {
         const { runtime, build } = installation.options, side = sideOf(runtime, build);
         if (phase === "commands" && runtime !== "node") continue;
+        // The baseline may not be able to read the seeded rows.
+        if (phase === "backlog" && build !== WORKING_TREE) continue;
         const found = await PHASES[phase](installation, plan);
-        phases[slot(phase, side)] = found;
+        results[slot(phase, side)] = found;
         say({ round, phase, side, ...found });
       }
     }
-    rounds.push({ bare: [], phases });
+    rounds.push(results);
   }
   return rounds;
 }
@@ -109,10 +110,10 @@ function idle(installation: Installation): Promise<Found> {
 
 /** The receiver speaks plain HTTP, so the service runs as in `bench standard`, outside production mode. */
 function standard({ options }: Installation): Promise<Found> {
-  const { dir, postgres } = options, key = mintKey("test", realRandom).text, side = packagedSide(options);
+  const { postgres } = options, key = mintKey("test", realRandom).text, side = packagedSide(options);
   return inDatabase(postgres!, async (file) => {
     const { origin, child: receiver } = await startReceiver(),
-      { urls } = await openReceivers(origin, [], dir);
+      { urls } = await openReceivers(origin, []);
     const { child, port } = await serve(side, { file, origin }, { ...NO_LIMITS, PM_FIRST_KEY: key });
     try {
       const call = makeApi(port, key);

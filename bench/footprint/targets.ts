@@ -15,8 +15,6 @@ const FIGURES: [name: string, phase: PhaseName, field: string, unit: "MB" | "ms"
   ["send", "commands", "sendMs", "ms"],
   ["time until serve is ready", "ready", "readyMs", "ms"],
   ["the same without the compile cache", "ready", "uncachedMs", "ms"],
-  ["time until ready with a backlog", "backlog", "readyMs", "ms"],
-  ["peak memory with a backlog", "backlog", "peakRssMb", "MB"],
 ];
 
 export function footprintMeasures(runtime: Runtime, baseline: Build): Measure[] {
@@ -28,6 +26,7 @@ export function footprintMeasures(runtime: Runtime, baseline: Build): Measure[] 
       return relative(`${name} / ${baseline}`, unit, read(phase, field), read(phase, field, baseline), limit);
     }),
     { name: "node -e 0", unit: "ms", value: read("commands", "nodeMs") },
+    { name: "time until ready with a backlog", unit: "ms", value: read("backlog", "readyMs") },
     {
       name: "peak memory with a backlog",
       unit: "MB",

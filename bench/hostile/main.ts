@@ -1,52 +1,43 @@
 /**
  * What hostile input costs. Exits 1 when it costs more than in the last release. `--only WORDS` keeps the measures that have them in their name.
  *
- *   deno task bench hostile                  stalls of the event loop, growth with the input's size, backlogs
- *   deno task bench hostile --still-clock    the stalls where no work can be timed or ended, as on Workers. Also with --attacks, --texts
+ *   deno task bench hostile                  stalls of the event loop, growth with the input's size
+ *   deno task bench hostile --still-clock    the stalls where no work can be timed or ended, as on Workers. Also with --attacks
  *   deno task bench hostile --attacks        what another tenant notices of each attack, beside a calm time of the same minute
- *   deno task bench hostile --texts          the same for every text of the corpus (some 20 minutes)
  *   deno task bench hostile --grow SECONDS   looks for worse texts, so long for each door, and keeps them in the corpus
  */
 import { parseArgs } from "node:util";
-import { backlogs } from "./backlog.ts";
+import { SWITCH, TEXT } from "../flags.ts";
 import { growth } from "./growth.ts";
 import { bodyStalls, doorStalls, largeStateStalls, threadlessStalls } from "./stalls.ts";
-import { CASES } from "./cases.ts";
+import { type Case, CASES } from "./cases.ts";
 import { doors, readCorpus } from "../../tests/e2e/hostile/corpus.ts";
 import { grow } from "./grow.ts";
-import { broken, measureCase, type Measured, measureText } from "./measure.ts";
+import { broken, measureCase, type Measured } from "./measure.ts";
 import { NO_LIMITS } from "../../tests/e2e/hostile/world.ts";
 import { ON_STILL_HOST } from "../../tests/e2e/hostile/still_host.ts";
 import { type Ratio, repeatedRegressions, type Wanted } from "./ratio.ts";
 import { STILL_STALLS } from "./still_clock.ts";
 import { openMeasuredWorld } from "./world.ts";
 
-const { values: { only = "", grow: seconds, attacks, texts, "still-clock": isStill } } = parseArgs({
-  args: Deno.args,
-  options: {
-    only: { type: "string" },
-    grow: { type: "string" },
-    attacks: { type: "boolean" },
-    texts: { type: "boolean" },
-    "still-clock": { type: "boolean" },
-  },
+const { values: { only = "", grow: seconds, attacks, "still-clock": isStill } } = parseArgs({
+  options: { only: TEXT, grow: TEXT, attacks: SWITCH, "still-clock": SWITCH },
 });
 const wanted = ({ name }: { name: string }) => name.includes(only);
 const host = isStill ? ON_STILL_HOST : {};
-const corpus = readCorpus();
 /** A busy machine and its disk stop processes as they like. What the service does to itself, it does each time. */
 const TRIES = 3;
-/** The first look at a text is short: its p99 is the slowest answer. What it notices is looked at for longer. */
-const TEXT_TRIES_S = [3, 10, 10];
 let noticed = 0;
 
-async function measured(tries: (() => Promise<Measured>)[]): Promise<void> {
-  for (const measure of tries) {
-    const found = await measure(), faults = broken(found);
+/** @returns whether the attack is noticed in every try */
+async function isNoticed(attack: Case): Promise<boolean> {
+  for (let tried = 0; tried < TRIES; tried++) {
+    await using world = await openMeasuredWorld({ ...host, PM_LOG: "off" });
+    const found = await measureCase(attack, world), faults = broken(found);
     say(found, faults);
-    if (faults.length === 0) return;
+    if (faults.length === 0) return false;
   }
-  noticed++;
+  return true;
 }
 
 function say(
@@ -60,7 +51,7 @@ function say(
 }
 
 async function measureRatios(): Promise<void> {
-  const timed = [growth, bodyStalls, threadlessStalls, doorStalls, largeStateStalls, backlogs];
+  const timed = [growth, bodyStalls, threadlessStalls, doorStalls, largeStateStalls];
   async function* measure(isChosen: Wanted): AsyncGenerator<Ratio> {
     for (const ratios of isStill ? STILL_STALLS : timed) {
       for await (const found of ratios((name) => wanted({ name }) && isChosen(name))) {
@@ -76,32 +67,12 @@ async function measureRatios(): Promise<void> {
   }
 }
 
-async function measureCases(): Promise<void> {
-  for (const one of CASES.filter(wanted)) {
-    const measure = async () => {
-      await using world = await openMeasuredWorld({ ...host, PM_LOG: "off" });
-      return await measureCase(one, world);
-    };
-    await measured(Array(TRIES).fill(measure));
-  }
-}
-
-async function measureTexts(): Promise<void> {
-  for (const door of doors().filter(wanted)) {
-    await using world = await openMeasuredWorld({ ...NO_LIMITS, ...host, PM_LOG: "off" });
-    for (const recipe of corpus[door.name] ?? []) {
-      await measured(TEXT_TRIES_S.map((seconds) => () => measureText(door, recipe, world, seconds)));
-    }
-  }
-}
-
 if (seconds !== undefined) {
   await using world = await openMeasuredWorld({ ...NO_LIMITS, PM_LOG: "off" });
-  await grow(corpus, doors().filter(wanted), Number(seconds), world);
+  await grow(readCorpus(), doors().filter(wanted), Number(seconds), world);
 } else {
-  if (!attacks && !texts) await measureRatios();
-  if (attacks) await measureCases();
-  if (texts) await measureTexts();
+  if (!attacks) await measureRatios();
+  else for (const attack of CASES.filter(wanted)) if (await isNoticed(attack)) noticed++;
   console.log(noticed === 0 ? "All are within their limits." : `${noticed} are over their limits.`);
   Deno.exitCode = noticed === 0 ? 0 : 1;
 }

@@ -2,12 +2,7 @@
 import { pause } from "../../tests/support/within.ts";
 import type { Case } from "./cases.ts";
 import { becomeNew } from "../../tests/e2e/hostile/attacker.ts";
-import { MAX_TEXT, type Recipe, written } from "../../tests/e2e/hostile/recipe.ts";
-import type { Door } from "../../tests/e2e/hostile/doors.ts";
 import type { MeasuredWorld as World } from "./world.ts";
-
-/** So many callers send a text, each again and again. */
-const CALLERS = 8;
 
 export interface Measured {
   name: string;
@@ -21,17 +16,15 @@ export interface Measured {
   answers: string;
 }
 
-export async function beside(
-  name: string,
-  world: World,
-  calmSeconds: number,
-  attack: () => Promise<unknown>,
-): Promise<Measured> {
+export async function measureCase({ name, seconds, prepare, run }: Case, world: World): Promise<Measured> {
+  await becomeNew(world);
+  await prepare?.(world);
   await world.look();
-  await pause(calmSeconds * 1_000);
+  await pause(seconds * 1_000);
   const calm = await world.look();
   world.answers.clear();
-  await attack();
+  const until = performance.now() + seconds * 1_000;
+  await run(world, () => performance.now() > until);
   const { stall, idle, neighbour } = await world.look();
   return {
     name,
@@ -42,38 +35,6 @@ export async function beside(
     memory: await world.memory(),
     answers: [...world.answers].map(([status, count]) => `${status}: ${count}`).join(),
   };
-}
-
-export async function measureCase(
-  { name, seconds, prepare, run }: Case,
-  world: World,
-): Promise<Measured> {
-  await becomeNew(world);
-  await prepare?.(world);
-  return await beside(name, world, seconds, async () => {
-    const until = performance.now() + seconds * 1_000;
-    await run(world, () => performance.now() > until);
-  });
-}
-
-export async function measureText(
-  door: Door,
-  recipe: Recipe,
-  world: World,
-  seconds: number,
-): Promise<Measured> {
-  const text = written(recipe, MAX_TEXT);
-  return await beside(
-    `${door.name}: ${JSON.stringify(recipe).slice(0, 60)}`,
-    world,
-    seconds,
-    async () => {
-      const until = performance.now() + seconds * 1_000;
-      await Promise.all(Array.from({ length: CALLERS }, async () => {
-        while (performance.now() < until) await door.send(text, world).catch(() => {});
-      }));
-    },
-  );
 }
 
 /** What is not as promised: at most 100 ms of stall, and a p99 of twice the calm one or 50 ms more. */

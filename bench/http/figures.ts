@@ -2,11 +2,11 @@
 import { cpus } from "node:os";
 import { judge, type Round } from "../measures.ts";
 import { figure } from "../report.ts";
-import { COLUMNS, figuresOf, FORWARDER } from "./targets.ts";
+import { COLUMNS, figuresOf } from "./targets.ts";
 
 /** A column for each side and a row for each figure that the rounds have. */
 export function figuresTable(rounds: readonly Round[]): string {
-  const columns = [...COLUMNS, { side: FORWARDER, title: "Forwarder" }]
+  const columns = COLUMNS
     .map(({ side, title }) => ({ title, lines: judge(figuresOf(side), rounds) }))
     .filter(({ lines }) => lines.length > 0);
   const names = new Set(columns.flatMap(({ lines }) => lines.map(({ name }) => name)));

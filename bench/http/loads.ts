@@ -1,20 +1,19 @@
 /** The HTTP phases as data, and how one is driven: from the first request to the last receipt. */
 import { uuidV7 } from "../../clients/js/internal/uuid.js";
 import { atRate, inParallel, nowMs } from "../payload.ts";
-import { peakRssMb } from "../roles/memory.ts";
-import { arrived, confirm, forget } from "../roles/receipts.ts";
-import type { Found } from "../roles/role.ts";
-import { order, ORDER_TYPE, ORDERS_TYPE, ordersText, orderSummary } from "../standard/order.ts";
+import { arrived, confirm, forget } from "../receipts.ts";
+import type { Found } from "../measures.ts";
+import { order, ORDER_TYPE, ORDERS_TYPE, ordersText } from "../standard/order.ts";
 import { Producer } from "./producer.ts";
 import { type StoreUsage, usageOf } from "./store_usage.ts";
-import { cpuPerEvent, cpuTimeOf } from "./usage.ts";
+import { cpuPerEvent, cpuTimeOf, peakRssMb } from "./usage.ts";
 
-const CALLERS = 64, OWNERS = 1_000;
+const CALLERS = 64;
 
 export interface Load {
   name: string;
   /** Whose endpoints receive: those of 10 tenants unless said. */
-  receivers?: "tls" | "tenants";
+  receivers?: "tenants";
   idempotent?: true;
   /** Events in a request to `/v1/events/batch`. */
   batch?: number;
@@ -29,8 +28,7 @@ export interface Load {
   measures?: "bytes" | "memory";
 }
 
-const eventOf = (data: object, owner?: string): string => JSON.stringify({ type: ORDER_TYPE, owner, data });
-const withOwner = (i: number): string => eventOf(order(i), `account-${i % OWNERS}`);
+const eventOf = (data: object): string => JSON.stringify({ type: ORDER_TYPE, data });
 const stored = (size: string, data: (i: number) => object): Load => ({
   name: `events of ${size}, 8 callers`,
   idempotent: true,
@@ -44,10 +42,7 @@ export const LOADS: Readonly<Record<string, Load>> = {
   http_key: { name: "the standard load", idempotent: true },
   http: { name: "without an Idempotency-Key" },
   http_100: { name: "100 events a second", idempotent: true, perSecond: 100 },
-  http_200: { name: "200 a second, with owners", idempotent: true, perSecond: 200, event: withOwner },
-  http_1000: { name: "1,000 a second, with owners", idempotent: true, perSecond: 1_000, event: withOwner },
   http_batch: { name: "batches of 100, 8 callers", idempotent: true, batch: 100, callers: 8 },
-  http_tls: { name: "20 TLS receivers that respond in 100 ms", idempotent: true, receivers: "tls" },
   http_large: {
     name: "events of 40 KB",
     idempotent: true,
@@ -55,9 +50,7 @@ export const LOADS: Readonly<Record<string, Load>> = {
     share: 1 / 8,
   },
   http_tenants: { name: "1,000 tenants", idempotent: true, receivers: "tenants", measures: "memory" },
-  bytes_300: stored("300 bytes", orderSummary),
   bytes: stored("970 bytes", order),
-  bytes_2k: stored("2 KB", (i) => order(i, 12)),
   bytes_10k: stored("10 KB", (i) => order(i, 76)),
 };
 

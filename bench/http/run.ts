@@ -1,32 +1,23 @@
-/** The HTTP phases of `deno task bench`: each runtime on each store and the forwarder, in alternating order. */
-import { PgServer, PSQL } from "../../tests/support/postgres.ts";
-import { bundle } from "../../tools/build/bundle.ts";
-import { startReceiver, stop } from "../children.ts";
-import { inDatabase } from "../databases.ts";
-import { baselineOf, commitOf } from "../fleet/service/packages.ts";
-import { type Round, slot } from "../measures.ts";
-import { removeStore } from "../ours.ts";
-import { quiet } from "../quiet.ts";
+/** Runs the HTTP phases: each runtime on each store, the working tree and the baseline in alternating order. */
+import { PgServer } from "../../tests/support/postgres.ts";
+import { startReceiver } from "../children.ts";
+import { createDatabase, dropDatabase, DURABLE, postgresVersion } from "../databases.ts";
+import { type Build, commitOf } from "../fleet/service/packages.ts";
+import { type Found, type Round, slot } from "../measures.ts";
 import { say } from "../report.ts";
-import type { Found } from "../roles/role.ts";
-import { RUNTIME_NAMES, type Runtimes, type Side, sidesOf } from "../sides.ts";
-import { unpackCommit } from "../snapshots.ts";
-import { type HttpSizes, measureForwarder, measureService, openReceivers, sessionsOf } from "./session.ts";
-import { baselineName, FORWARDER, sideName, STANDARD_PHASES, type Store } from "./targets.ts";
-
-export const DURABLE = {
-  fsync: "on",
-  synchronous_commit: "on",
-  shared_buffers: "256MB",
-  max_wal_size: "4GB",
-};
+import { removeStore } from "../serve.ts";
+import { RUNTIME_NAMES, type Runtimes, type Side, sidesOf, type Store } from "../sides.ts";
+import { copyWorkingTree, makeCacheIn, unpackCommit } from "../snapshots.ts";
+import { interleave, type Results } from "./bursts.ts";
+import { type HttpSizes, measureService, openReceivers, sessionsOf } from "./session.ts";
+import { baselineName, sideName } from "./targets.ts";
 
 export interface HttpPlan extends HttpSizes, Runtimes {
   rounds: number;
   phases: string[];
   stores: Store[];
-  /** Also measures the last release, which the limits are a ratio to. */
-  baseline: boolean;
+  /** Null: only the working tree is measured. */
+  baseline: Build | null;
 }
 
 export interface HttpRun {
@@ -35,65 +26,87 @@ export interface HttpRun {
   versions: string[];
 }
 
-export async function measureHttp(plan: HttpPlan, dir: string, signal: AbortSignal): Promise<HttpRun> {
-  const { node, phases } = plan, sides = await sidesOf(plan, dir);
+/** One build on one runtime and store. */
+interface Contender {
+  name: string;
+  side: Side;
+  store: Store;
+}
+
+/** @param phasesToRepeat chooses, after the planned rounds, the phases that get as many rounds again */
+export async function measureHttp(
+  plan: HttpPlan,
+  dir: string,
+  signal: AbortSignal,
+  phasesToRepeat: (rounds: readonly Round[]) => string[],
+): Promise<HttpRun> {
+  const [sides, older] = await buildSides(plan, dir);
   const versions = sides.map(({ name, version }) => `${RUNTIME_NAMES[name]} ${version}`);
+  signal.throwIfAborted();
   await using postgres = plan.stores.includes("postgres")
     ? await PgServer.start({ settings: DURABLE })
     : null;
   if (postgres !== null) versions.push(`PostgreSQL ${await postgresVersion()}`);
-  const { origin, child } = await startReceiver(), receivers = await openReceivers(origin, phases, dir);
-
-  const rounds: Round[] = [];
-  const note = (phase: string, side: string, found: Found): void => {
-    rounds.at(-1)!.phases[slot(phase, side)] = found;
-    say({ round: rounds.length, phase, side, ...found });
-  };
-  const turnOf = (side: Side, store: Store, name: string, phases: string[]) => async (): Promise<void> => {
-    for (const session of sessionsOf(phases)) {
-      signal.throwIfAborted();
-      const measure = async (at: string): Promise<void> => {
-        for await (const [phase, found] of measureService(side, at, receivers, session, plan)) {
-          note(phase, name, found);
-        }
-      };
-      if (store === "postgres") await inDatabase(postgres!.url(), measure);
-      else await measure(`${dir}/http.db`).finally(() => removeStore(`${dir}/http.db`));
-    }
-  };
-  const compared = phases.filter((phase) => plan.baseline && STANDARD_PHASES.includes(phase));
-  const older = compared.length > 0 ? await baselineSides(plan, dir) : [];
-  const turns = plan.stores.flatMap((store) =>
-    sides.flatMap((side, i) => {
-      const name = sideName(side.name, store), own = turnOf(side, store, name, phases);
-      return older[i] === undefined ? [own] : [turnOf(older[i], store, baselineName(name), compared), own];
+  const receivers = await openReceivers((await startReceiver()).origin, plan.phases);
+  const pairs = plan.stores.flatMap((store) =>
+    sides.map((side, i): Contender[] => {
+      const own = { name: sideName(side.name, store), side, store };
+      return older[i] === undefined ? [own] : [{ name: baselineName(own.name), side: older[i], store }, own];
     })
   );
-  if (node !== null && (phases.includes("http") || phases.includes("http_key"))) {
-    const { main } = await bundle("bench/http/forwarder.ts", `${dir}/forwarder`);
-    turns.push(async () => {
-      await quiet(plan.quietMs);
-      note("http_key", FORWARDER, await measureForwarder(node.path, main, origin, plan.n));
-    });
-  }
-  for (; rounds.length < plan.rounds; turns.reverse()) {
-    rounds.push({ bare: [], phases: {} });
-    for (const turn of turns) {
-      signal.throwIfAborted();
-      await turn();
+
+  async function* resultsOf({ name, side, store }: Contender, session: string[]): Results {
+    signal.throwIfAborted();
+    const at = store === "file"
+      ? `${dir}/${name.replaceAll("/", "-")}.db`
+      : await createDatabase(postgres!.url());
+    try {
+      yield* measureService(side, at, receivers, session, plan);
+    } finally {
+      await (store === "file" ? removeStore(at) : dropDatabase(postgres!.url(), at));
     }
   }
-  await stop(child);
+
+  const rounds: Round[] = [];
+  function note({ name }: Contender, phase: string, found: Found): void {
+    rounds.at(-1)![slot(phase, name)] = found;
+    say({ round: rounds.length, phase, side: name, ...found });
+  }
+
+  async function measurePair(pair: Contender[], session: string[]): Promise<void> {
+    if (plan.bursts > 1) {
+      const totals = await interleave(pair.map((one) => resultsOf(one, session)));
+      pair.forEach((one, i) => totals[i]!.forEach((found, phase) => note(one, phase, found)));
+      return;
+    }
+    for (const one of pair) {
+      for await (const [phase, found] of resultsOf(one, session)) note(one, phase, found);
+    }
+  }
+
+  async function measureRounds(phases: string[]): Promise<void> {
+    for (let i = 0; i < plan.rounds; i++) {
+      rounds.push({});
+      for (const pair of pairs) for (const session of sessionsOf(phases)) await measurePair(pair, session);
+      // The side that goes second may find the machine warmer, or the disk busier.
+      for (const pair of pairs.reverse()) pair.reverse();
+    }
+  }
+
+  await measureRounds(plan.phases);
+  const again = phasesToRepeat(rounds);
+  if (again.length > 0) {
+    say({ again });
+    await measureRounds(again);
+  }
   return { rounds, versions };
 }
 
-async function baselineSides(runtimes: Runtimes, dir: string): Promise<Side[]> {
-  const root = `${dir}/baseline/`;
-  await unpackCommit(commitOf(await baselineOf()), root);
-  return await sidesOf(runtimes, `${root}dist`, root);
-}
-
-export async function postgresVersion(): Promise<string> {
-  const { stdout } = await new Deno.Command(PSQL, { args: ["--version"] }).output();
-  return /\d[\d.]*/.exec(new TextDecoder().decode(stdout))?.[0] ?? "of an unknown version";
+/** Beside a baseline, the working tree runs from a copy too, so that edits during the run do not reach it. */
+async function buildSides(plan: HttpPlan, dir: string): Promise<[own: Side[], baseline: Side[]]> {
+  if (plan.baseline === null) return [await sidesOf(plan), []];
+  const own = `${dir}/now/`, baseline = `${dir}/baseline/`;
+  await Promise.all([copyWorkingTree(own), unpackCommit(commitOf(plan.baseline), baseline)]);
+  Deno.env.set("DENO_DIR", await makeCacheIn(dir));
+  return [await sidesOf(plan, own), await sidesOf(plan, baseline)];
 }

@@ -5,17 +5,17 @@
 import { mintKey } from "../../lib/api_key_text.ts";
 import { realRandom } from "../../lib/runtime/ports.ts";
 import { makeApi } from "../../tests/e2e/process/support/api.ts";
-import { lineOf, spawn, stop } from "../children.ts";
+import { stop } from "../children.ts";
 import { quiet } from "../quiet.ts";
-import type { Found } from "../roles/role.ts";
+import type { Found } from "../measures.ts";
+import { addOrigins } from "../receipts.ts";
 import { serve } from "../serve.ts";
 import type { Side } from "../sides.ts";
 import { drive, LOADS } from "./loads.ts";
-import { addOrigins, createCertificates } from "./receivers.ts";
 import { createEventType, createTenants } from "./tenants.ts";
 
 export const STANDARD_TENANTS = 10;
-const TLS_RECEIVERS = 20, TENANTS = 1_000;
+const TENANTS = 1_000;
 export const NO_LIMITS = {
   PM_EVENTS_PER_SECOND: "0",
   PM_EVENT_BYTES_PER_SECOND: "0",
@@ -23,7 +23,7 @@ export const NO_LIMITS = {
   PM_TENANT_REQUESTS_PER_MINUTE: "0",
 };
 
-/** The HTTP path has more code to compile than the engine. After less, the first phase is slower than a repeat of it. */
+/** After fewer events, the first phase is slower than a repeat of it. */
 const httpWarmUp = (n: number): number => Math.min(Math.ceil(1.25 * n), 12_500);
 
 export interface HttpSizes {
@@ -32,36 +32,22 @@ export interface HttpSizes {
   /** Length of a phase at a fixed rate. */
   seconds: number;
   quietMs: number;
-  /** A phase's events are sent and measured in so many equal parts. Default: 1. */
-  bursts?: number;
+  /** A phase's events are sent and measured in so many equal parts. */
+  bursts: number;
 }
 
 /** The receiving side of a run. */
 export interface Receivers {
   origin: string;
   /** The endpoints' URLs, by a load's `receivers`. */
-  urls: Record<"standard" | "tls" | "tenants", string[]>;
-  /** What makes a runtime trust the TLS receivers. */
-  env: Record<string, string>;
+  urls: Record<"standard" | "tenants", string[]>;
 }
 
-export async function openReceivers(
-  origin: string,
-  phases: readonly string[],
-  dir: string,
-): Promise<Receivers> {
+export async function openReceivers(origin: string, phases: readonly string[]): Promise<Receivers> {
   const standard = Array.from({ length: STANDARD_TENANTS }, (_, i) => `${origin}/hook/${i}`);
-  const receivers: Receivers = { origin, urls: { standard, tls: [], tenants: [] }, env: {} };
-  const needed = phases.map((phase) => LOADS[phase]!.receivers);
-  if (needed.includes("tls")) {
-    await createCertificates(dir);
-    receivers.urls.tls = (await addOrigins(origin, TLS_RECEIVERS, dir)).map((at) => `${at}/slow/0`);
-    receivers.env = { DENO_CERT: `${dir}/ca.pem`, NODE_EXTRA_CA_CERTS: `${dir}/ca.pem` };
-  }
-  if (needed.includes("tenants")) {
-    receivers.urls.tenants = (await addOrigins(origin, TENANTS)).map((at) => `${at}/hook/0`);
-  }
-  return receivers;
+  const hasTenants = phases.some((phase) => LOADS[phase]!.receivers === "tenants");
+  const tenants = hasTenants ? (await addOrigins(origin, TENANTS)).map((at) => `${at}/hook/0`) : [];
+  return { origin, urls: { standard, tenants } };
 }
 
 /** The phases in groups that can share a process and a store. */
@@ -73,13 +59,13 @@ export const sessionsOf = (
 export async function* measureService(
   side: Side,
   store: string,
-  { origin, urls, env }: Receivers,
+  { origin, urls }: Receivers,
   phases: readonly string[],
-  { n, seconds, quietMs, bursts = 1 }: HttpSizes,
+  { n, seconds, quietMs, bursts }: HttpSizes,
 ): AsyncGenerator<[phase: string, found: Found]> {
   const platformKey = mintKey("test", realRandom).text;
   const PM_ALLOWED_TARGETS = Object.values(urls).flat().map((url) => new URL(url).host).join(",");
-  const settings = { ...env, ...NO_LIMITS, PM_FIRST_KEY: platformKey, PM_ALLOWED_TARGETS };
+  const settings = { ...NO_LIMITS, PM_FIRST_KEY: platformKey, PM_ALLOWED_TARGETS };
   const { child, port } = await serve(side, { file: store, origin }, settings);
   try {
     const call = makeApi(port, platformKey);
@@ -102,24 +88,6 @@ export async function* measureService(
         yield [phase, await drive(subject, origin, load, Math.ceil(events / bursts))];
       }
     }
-  } finally {
-    await stop(child);
-  }
-}
-
-/** The standard load on the forwarder, after the same warm-up. @param main its bundle */
-export async function measureForwarder(
-  node: string,
-  main: string,
-  origin: string,
-  n: number,
-): Promise<Found> {
-  const child = spawn({ command: node, args: [main, origin] });
-  try {
-    const [, port] = await lineOf(child, /READY (\d+)/);
-    const subject = { child, port: Number(port), keys: [mintKey("test", realRandom).text] };
-    await drive(subject, origin, LOADS.http_key!, httpWarmUp(n) + Math.ceil(n / 4));
-    return await drive(subject, origin, LOADS.http_key!, n);
   } finally {
     await stop(child);
   }

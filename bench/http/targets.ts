@@ -1,27 +1,15 @@
 /** What the HTTP phases print, and their limits. */
 import { atMost, type Limit, NO_WORSE } from "../limits.ts";
 import { type Measure, of, relative, slot } from "../measures.ts";
-import { type Runtime, RUNTIME_NAMES, RUNTIMES } from "../sides.ts";
+import { type Runtime, RUNTIME_NAMES, RUNTIMES, type Store, STORES } from "../sides.ts";
 import { HTTP_PHASES, LOADS } from "./loads.ts";
 
-export const STORES = ["file", "postgres"] as const;
-export type Store = typeof STORES[number];
 const STORE_NAMES: Record<Store, string> = { file: "file", postgres: "PostgreSQL" };
 
-export const FORWARDER = "forwarder";
 export const sideName = (runtime: Runtime, store: Store): string => `${runtime}/${store}`;
 
 export const baselineName = (side: string): string => `baseline/${side}`;
 
-/** The phases that have limits, and in which the last release runs too. */
-export const STANDARD_PHASES: readonly string[] = [
-  "http_key",
-  "http",
-  "http_100",
-  "http_large",
-  "http_tenants",
-  "bytes",
-];
 const MAX_STORED_BYTES = 2_200, MAX_WAL_BYTES = 3_500;
 
 /** The sides that a run may have, as a round knows them and as people do. */
@@ -32,35 +20,39 @@ export const COLUMNS = STORES.flatMap((store) =>
   }))
 );
 
-type Figure = [field: string, name: string, unit: string, toBaseline: Limit];
+type Field = [field: string, name: string, unit: string, toBaseline: Limit];
 
-const SPEED: Figure[] = [
+const SPEED: Field[] = [
   ["perSecond", "", "/s", NO_WORSE.rate],
   ["p50Ms", ": request to receipt, p50", "ms", NO_WORSE.time],
   ["p99Ms", ": request to receipt, p99", "ms", NO_WORSE.p99],
   ["allCpuUs", ": CPU an event", "µs", NO_WORSE.cpu],
 ];
-const FIGURES: Record<"speed" | "memory" | "bytes", Figure[]> = {
+const FIELDS: Record<"speed" | "memory" | "bytes", Field[]> = {
   speed: SPEED,
   memory: [...SPEED, ["peakRssMb", ": peak memory", "MB", NO_WORSE.size]],
   bytes: [["bytes", ": stored", "bytes", NO_WORSE.size], ["walBytes", ": WAL", "bytes", NO_WORSE.size]],
 };
 
-/** The figures of one side, each with its limit against the baseline on the same runtime and store. */
-export const figuresOf = (side: string, phases: readonly string[] = HTTP_PHASES): Measure[] =>
-  phases.flatMap((phase) =>
-    FIGURES[LOADS[phase]!.measures ?? "speed"].map(([field, name, unit, limit]) => {
-      const read = (side: string) => of(slot(phase, side), field);
-      return relative(LOADS[phase]!.name + name, unit, read(side), read(baselineName(side)), limit);
-    })
-  );
+/** Every figure of every phase. */
+export const FIGURES = HTTP_PHASES.flatMap((phase) =>
+  FIELDS[LOADS[phase]!.measures ?? "speed"].map(([field, name, unit, limit]) => (
+    { phase, field, name: LOADS[phase]!.name + name, unit, limit }
+  ))
+);
 
-export const httpMeasures = (baseline: string): Measure[] =>
+/** The figures of one side, each with its limit against the baseline on the same runtime and store. */
+export const figuresOf = (side: string): Measure[] =>
+  FIGURES.map(({ phase, field, name, unit, limit }) => {
+    const read = (side: string) => of(slot(phase, side), field);
+    return relative(name, unit, read(side), read(baselineName(side)), limit);
+  });
+
+export const httpMeasures = (baseline: string | null): Measure[] =>
   COLUMNS.flatMap(({ side, title }) => [
-    ...figuresOf(side, STANDARD_PHASES).map((one) => ({
-      ...one,
-      name: `${title}: ${one.name} / ${baseline}`,
-    })),
+    ...baseline === null
+      ? []
+      : figuresOf(side).map((one) => ({ ...one, name: `${title}: ${one.name} / ${baseline}` })),
     ...([["stored", "bytes", MAX_STORED_BYTES], ["WAL", "walBytes", MAX_WAL_BYTES]] as const).map((
       [name, field, bound],
     ) => ({

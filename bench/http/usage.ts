@@ -1,4 +1,4 @@
-/** The CPU time of another process, from Linux's `/proc`. */
+/** The CPU time and memory of another process, from Linux's `/proc`. */
 
 const TICK_US = 10_000;
 
@@ -33,6 +33,12 @@ export function familyCpuUs(pid: number): number {
     }
   }
   return sum * TICK_US;
+}
+
+/** The kernel's high-water mark of resident memory. */
+export function peakRssMb(pid: number): number {
+  const status = Deno.readTextFileSync(`/proc/${pid}/status`);
+  return Math.round(Number(/VmHWM:\s+(\d+)/.exec(status)![1]) * 1_024 / 1e6);
 }
 
 function timeIn(stat: string): number {

@@ -4,20 +4,18 @@
  */
 import { resolve } from "node:path";
 import { parseArgs } from "node:util";
-import { requireNamespace, runInNamespace } from "../fleet/namespace.ts";
-import { baselineOfFlags, type Build, buildPackage, WORKING_TREE } from "../fleet/service/packages.ts";
-import { inFolder } from "../folder.ts";
+import { measurePackages } from "../fleet/namespace.ts";
+import { baselineOfFlags, type Build, WORKING_TREE } from "../fleet/service/packages.ts";
 import { conditions } from "../http/figures.ts";
-import { postgresVersion } from "../http/run.ts";
+import { postgresVersion } from "../databases.ts";
 import { type Limit, NO_WORSE } from "../limits.ts";
 import { judge, type Measure, of, relative, slot } from "../measures.ts";
 import { report } from "../report.ts";
-import { choiceOf, countOf } from "../flags.ts";
+import { choiceOf, countOf, SWITCH, TEXT } from "../flags.ts";
 import { findNode } from "../sides.ts";
 import { type Caller, CALLERS, PHASES, type Plan } from "./phases.ts";
 
 const FULL = { rounds: 3, events: 20_000, seconds: 30 }, QUICK = { rounds: 1, events: 2_000, seconds: 3 };
-const TEXT = { type: "string" } as const, SWITCH = { type: "boolean" } as const;
 const OPTIONS = {
   baseline: TEXT,
   callers: TEXT,
@@ -64,22 +62,11 @@ async function benchOutbox(): Promise<number> {
     node: findNode(flags.node),
     profiles: flags.profile && resolve(flags.profile),
   };
-  await requireNamespace();
-  if (plan.profiles) await Deno.mkdir(plan.profiles, { recursive: true });
-  const rounds = await inFolder(async (dir, signal) => {
-    for (const build of plan.builds) await buildPackage(build, dir);
-    signal.throwIfAborted();
-    return await runInNamespace(plan, dir, import.meta.resolve("./phases.ts"));
-  });
+  const rounds = await measurePackages(plan, import.meta.resolve("./phases.ts"));
   const versions = [`Node ${plan.node.version} and PostgreSQL ${await postgresVersion()}`];
   console.log(`\n${conditions(rounds.length, versions, ["outbox", ...Deno.args])}`);
   const missed = report(judge(plan.callers.flatMap((caller) => measuresOf(caller, baseline)), rounds));
   return missed.length > 0 ? 1 : 0;
 }
 
-try {
-  Deno.exit(await benchOutbox());
-} catch (error) {
-  console.error((error as Error).message);
-  Deno.exit(2);
-}
+Deno.exit(await benchOutbox());

@@ -5,9 +5,10 @@ import { expecting, makeApi } from "../../tests/e2e/process/support/api.ts";
 import { PgServer } from "../../tests/support/postgres.ts";
 import type { NodeBinary } from "../../tools/test/nodes.ts";
 import { spawn, startReceiver, stop } from "../children.ts";
-import { inDatabase, run } from "../databases.ts";
+import { DURABLE, inDatabase, run } from "../databases.ts";
+import { packagedSide } from "../fleet/service/installation.ts";
 import { type Build, commandOf } from "../fleet/service/packages.ts";
-import { INSPECTOR_PORT, startProfile, summarize } from "../fleet/service/profile.ts";
+import { startProfile, summarize } from "../fleet/service/profile.ts";
 import {
   readStatements,
   resetStatements,
@@ -15,14 +16,12 @@ import {
   statementsTable,
 } from "../fleet/service/statements.ts";
 import { drive, type Load, measureArrivals } from "../http/loads.ts";
-import { DURABLE } from "../http/run.ts";
 import { NO_LIMITS, STANDARD_TENANTS } from "../http/session.ts";
 import { usageOf } from "../http/store_usage.ts";
 import { createEndpoint, createEventType } from "../http/tenants.ts";
-import { type Round, slot } from "../measures.ts";
+import { type Found, type Round, slot } from "../measures.ts";
 import { quiet } from "../quiet.ts";
 import { say } from "../report.ts";
-import type { Found } from "../roles/role.ts";
 import { serve } from "../serve.ts";
 import { order, ORDER_TYPE } from "../standard/order.ts";
 import { pgbench, TABLES } from "./pgbench.ts";
@@ -66,7 +65,7 @@ export async function runRounds(plan: Plan, dir: string): Promise<Round[]> {
   await run(server, `create role ${ROLE} login`);
   const sides = plan.callers.flatMap((caller) => plan.builds.map((build) => ({ caller, build })));
   for (let round = 1; round <= plan.rounds; round++, sides.reverse()) {
-    rounds.push({ bare: [], phases: {} });
+    rounds.push({});
     for (const { caller, build } of sides) {
       for (const measure of [measureTransactions, measureService]) {
         await inDatabase(server, async (database) => {
@@ -82,7 +81,7 @@ export async function runRounds(plan: Plan, dir: string): Promise<Round[]> {
           };
           await install(setup, caller);
           for await (const [phase, found] of measure(setup)) {
-            rounds.at(-1)!.phases[slot(phase, `${caller} ${build}`)] = found;
+            rounds.at(-1)![slot(phase, `${caller} ${build}`)] = found;
             say({ round, phase, caller, build, ...found });
           }
         });
@@ -139,11 +138,11 @@ async function* measureService(setup: Setup): AsyncGenerator<[string, Found]> {
   if (phases.length === 0) return;
   const { node, build, dir, server, database, asCaller, profiles } = setup;
   const key = mintKey("test", realRandom).text, { origin, child: receiver } = await startReceiver();
-  const flags = profiles ? [`--inspect=127.0.0.1:${INSPECTOR_PORT}`] : [];
-  const command = { command: node.path, args: [...flags, commandOf(build, dir), "serve"], cwd: dir };
+  const inspect = profiles !== undefined;
+  const side = packagedSide({ build, runtime: "node", node: node.path, dir, postgres: server, inspect });
   const results = await inDatabase(server, async (store) => {
     const settings = { ...NO_LIMITS, PM_FIRST_KEY: key, PM_OUTBOX: database };
-    const { child, port } = await serve({ name: "node", serve: command }, { file: store, origin }, settings);
+    const { child, port } = await serve(side, { file: store, origin }, settings);
     const call = makeApi(port, key), subject = { child, port, keys: [key], store };
     await createEventType(call);
     for (let tenant = 0; tenant < STANDARD_TENANTS; tenant++) {

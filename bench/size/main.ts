@@ -11,8 +11,8 @@ import { buildReceivers } from "../fleet/receivers/client.ts";
 import { buildPackage, WORKING_TREE } from "../fleet/service/packages.ts";
 import { inFolder } from "../folder.ts";
 import { conditions } from "../http/figures.ts";
-import { postgresVersion } from "../http/run.ts";
-import { choiceOf, countOf } from "../flags.ts";
+import { postgresVersion } from "../databases.ts";
+import { choiceOf, countOf, SWITCH, TEXT } from "../flags.ts";
 import { findNode } from "../sides.ts";
 import { benchBacklog } from "./backlog/run.ts";
 import { reportSize } from "./report.ts";
@@ -23,7 +23,6 @@ const QUICK = { tenants: 100, small: 1_000, large: 100_000, minutes: 4 };
 /** For each store. Together they get the fleet's steady load, which two cores can serve. */
 const PER_SECOND = 50;
 
-const TEXT = { type: "string" } as const, SWITCH = { type: "boolean" } as const;
 const OPTIONS = {
   deliveries: TEXT,
   folder: TEXT,
@@ -101,16 +100,11 @@ async function benchSize(dir: string, signal: AbortSignal): Promise<number> {
     ),
   );
   if (flags["seed-only"]) return 0;
-  const { markdown, missed } = reportSize(Object.assign({}, ...rounds.flat().map(({ phases }) => phases)));
+  const { markdown, missed } = reportSize(Object.assign({}, ...rounds.flat()));
   const versions = [`Node ${node.version} and PostgreSQL ${await postgresVersion()}`];
   console.log(`\n${conditions(1, versions, ["size", ...Deno.args])}\n\n${markdown}\n`);
   for (const name of missed) console.log(`missed: ${name}`);
   return missed.length > 0 ? 1 : 0;
 }
 
-try {
-  Deno.exit(await inFolder(benchSize));
-} catch (error) {
-  console.error((error as Error).message);
-  Deno.exit(2);
-}
+Deno.exit(await inFolder(benchSize));

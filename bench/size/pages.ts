@@ -2,8 +2,8 @@
 import { Visitor } from "../../tests/routes/console/support.ts";
 import type { Service } from "../fleet/service/installation.ts";
 import { median } from "../payload.ts";
-import { CONSOLE_PAGES } from "../roles/console_pages.ts";
-import type { Found } from "../roles/role.ts";
+import { CONSOLE_PAGES } from "./console_pages.ts";
+import type { Found } from "../measures.ts";
 
 const VISITS = 7;
 

@@ -30,7 +30,7 @@ const SHOWN: Record<string, string> = {
   indexesMb: "indexes, MB",
 };
 
-export function reportSize(phases: Round["phases"]): { markdown: string; missed: string[] } {
+export function reportSize(phases: Round): { markdown: string; missed: string[] } {
   const missed: string[] = [];
   const both = (phase: string, field: string): number[] =>
     ["small", "large"].map((side) => phases[slot(phase, side)]![field]!);

@@ -14,10 +14,9 @@ import { WORKING_TREE } from "../fleet/service/packages.ts";
 import { startPostgres } from "../fleet/service/statements.ts";
 import { Traffic } from "../fleet/traffic.ts";
 import { usageOf } from "../http/store_usage.ts";
-import { type Round, slot } from "../measures.ts";
+import { type Found, type Round, slot } from "../measures.ts";
 import { sleep } from "../payload.ts";
 import { say } from "../report.ts";
-import type { Found } from "../roles/role.ts";
 import { ORDER_TYPE } from "../standard/order.ts";
 import { checkFilledEvent, countOverdue } from "./checks.ts";
 import { DATABASE, ensureFilled, prepareRun, type Shape } from "./fill/store.ts";
@@ -115,7 +114,7 @@ async function measure(
   Object.assign(load, await sizesOf(store), { cpuMs: load.serviceCpuMs! + load.postgresCpuMs! });
   say({ side, ...load, vacuum });
   const phases = Object.entries({ load, ...pages }).map(([name, found]) => [slot(name, side), found]);
-  return { bare: [], phases: Object.fromEntries(phases) };
+  return Object.fromEntries(phases);
 }
 
 /** The service looks for old rows only in some minutes. One of them has to begin in the first half of the run. */

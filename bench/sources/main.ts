@@ -15,27 +15,24 @@ import { NO_LIMITS } from "../http/session.ts";
 import { atLeast } from "../limits.ts";
 import { judge, type Measure, of, quotient, type Round, slot } from "../measures.ts";
 import { report, say } from "../report.ts";
-import { choiceOf, countOf, orExit } from "../flags.ts";
+import { choiceOf, countOf, TEXT } from "../flags.ts";
 import { serve } from "../serve.ts";
 import { buildNodeSide, denoSide, findNode } from "../sides.ts";
 import { type Running, startWorkerd } from "../workers/workerd.ts";
 import { createPhases } from "./phases.ts";
 
-const RUNTIMES = ["node", "deno", "workerd"], text = { type: "string" } as const;
-const { values: flags } = orExit(() =>
-  parseArgs({ options: { runtimes: text, node: text, rounds: text, ms: text } })
-);
-const runtimes = orExit(() => choiceOf("runtimes", flags.runtimes, RUNTIMES)) ?? RUNTIMES;
-const count = orExit(() => countOf("rounds", flags.rounds, 6)),
-  ms = orExit(() => countOf("ms", flags.ms, 1_000));
-const node = runtimes.includes("node") ? orExit(() => findNode(flags.node)) : null;
+const RUNTIMES = ["node", "deno", "workerd"];
+const flags = parseArgs({ options: { runtimes: TEXT, node: TEXT, rounds: TEXT, ms: TEXT } }).values;
+const runtimes = choiceOf("runtimes", flags.runtimes, RUNTIMES) ?? RUNTIMES;
+const count = countOf("rounds", flags.rounds, 6), ms = countOf("ms", flags.ms, 1_000);
+const node = runtimes.includes("node") ? findNode(flags.node) : null;
 
 function measuresOf(runtime: string): Measure[] {
   const row = (name: string, field: string, phase: string, other?: string): Measure => {
-    const value = of(slot(phase, runtime), field), unit = /^p\d/.test(field) ? "ms" : "/s";
+    const value = of(slot(phase, runtime), field);
     return {
       name: `${runtime}: ${name}`,
-      unit,
+      unit: "/s",
       value,
       ...other && { ratio: quotient(value, of(slot(other, runtime), field)) },
     };
@@ -46,11 +43,6 @@ function measuresOf(runtime: string): Measure[] {
     { ...row("source / events with an event_id", "accepted", "source", "events_id"), limit: atLeast(0.7) },
     { ...row("source / events without one", "accepted", "source", "events"), limit: atLeast(0.4) },
     row("until delivered: source / events with an event_id", "delivered", "source", "events_id"),
-    row("flood of wrong signatures", "refusedPerSecond", "source_flooded"),
-    row("source beside the flood / calm", "accepted", "source_flooded", "source"),
-    ...["p50", "p99"].map((p) =>
-      row(`the API's ${p} beside the flood / calm`, p, "steady_flooded", "steady")
-    ),
   ];
 }
 
@@ -63,13 +55,13 @@ async function start(
     await bundleWorker(WORKERS_MAIN, `${dir}/worker.js`);
     return await startWorkerd(`${dir}/worker.js`, dir, origin);
   }
-  const side = runtime === "node" ? await buildNodeSide(node!, dir) : denoSide();
+  const side = runtime === "node" ? await buildNodeSide(node!) : denoSide();
   const env = { ...NO_LIMITS, PM_FIRST_KEY: FIRST_KEY };
   const { child, port } = await serve(side, { file: `${dir}/${runtime}.db`, origin }, env);
   return { child, port, call: makeApi(port, FIRST_KEY) };
 }
 
-const rounds = Array.from({ length: count }, (): Round => ({ bare: [], phases: {} }));
+const rounds = Array.from({ length: count }, (): Round => ({}));
 await inFolder(async (dir, signal) => {
   const { origin } = await startReceiver();
   for (const runtime of runtimes) {
@@ -77,10 +69,10 @@ await inFolder(async (dir, signal) => {
     const { child, port, call } = await start(runtime, dir, origin);
     using producer = new Producer(port);
     const phases = await createPhases(call, producer, origin), names = Object.keys(phases);
-    for (const warmUp of ["events", "events_id", "source_flooded", "source"]) await phases[warmUp]!(2 * ms);
+    for (const warmUp of names) await phases[warmUp]!(2 * ms);
     for (const [index, round] of rounds.entries()) {
       for (const phase of names.reverse()) {
-        const found = round.phases[slot(phase, runtime)] = await phases[phase]!(ms);
+        const found = round[slot(phase, runtime)] = await phases[phase]!(ms);
         say({ runtime, round: index + 1, phase, ...found });
       }
     }

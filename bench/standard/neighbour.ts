@@ -25,6 +25,7 @@ import { noNames } from "../../tests/support/no_names.ts";
 import { meterRows } from "../../tests/support/row_meter.ts";
 import { watch, type WatchedKv } from "../../tests/support/watched_kv.ts";
 import { eventually } from "../../tests/support/within.ts";
+import { countOf, TEXT } from "../flags.ts";
 import { inFolder } from "../folder.ts";
 
 const DELIVERIES = 10, MAX_CANCEL_ROWS = 500, MAX_COUNT_MS = 2 * SECOND_MS;
@@ -127,23 +128,10 @@ async function measure(
   return cancel.read <= MAX_CANCEL_ROWS && countMs <= MAX_COUNT_MS;
 }
 
-if (import.meta.main) {
-  const { values } = parseArgs({
-    args: Deno.args,
-    options: {
-      size: { type: "string", default: "200000" },
-      "idle-seconds": { type: "string", default: "30" },
-    },
-  });
-  for (const [name, value] of Object.entries(values)) {
-    if (!/^[1-9]\d*$/.test(value)) {
-      throw new Error(`Cannot use --${name} ${value}: give a positive whole number.`);
-    }
-  }
-  await inFolder(async (folder, signal) => {
-    using store = await Deno.openKv(`${folder}/pm.db`);
-    if (!await measure(watch(store), Number(values.size), Number(values["idle-seconds"]), signal)) {
-      Deno.exitCode = 1;
-    }
-  });
-}
+const flags = parseArgs({ options: { size: TEXT, "idle-seconds": TEXT } }).values;
+const size = countOf("size", flags.size, 200_000),
+  idleSeconds = countOf("idle-seconds", flags["idle-seconds"], 30);
+await inFolder(async (folder, signal) => {
+  using store = await Deno.openKv(`${folder}/pm.db`);
+  if (!await measure(watch(store), size, idleSeconds, signal)) Deno.exitCode = 1;
+});

@@ -41,7 +41,7 @@ export function order(n: number, items: number = 4): Record<string, unknown> {
 }
 
 /** An order without address, payment and items: about 300 bytes. The receiver's latency counts from `sent_at`. */
-export function orderSummary(n: number): Record<string, unknown> {
+function orderSummary(n: number): Record<string, unknown> {
   return {
     n,
     sent_at: sentAt(),

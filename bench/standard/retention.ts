@@ -8,30 +8,21 @@ import { parseArgs } from "node:util";
 import { PgServer } from "../../tests/support/postgres.ts";
 import { cachedBundle } from "../../tools/test/bundle_cache.ts";
 import { requireNode } from "../../tools/test/nodes.ts";
-import { createDatabase } from "../databases.ts";
+import { createDatabase, DURABLE } from "../databases.ts";
 import { inFolder } from "../folder.ts";
-import { choiceOf, countOf, orExit } from "../flags.ts";
+import { choiceOf, countOf, storesOf, TEXT } from "../flags.ts";
 import { atLeast, isWithin, MIN_ROUNDS, verdictOnRatios } from "../limits.ts";
+import { RUNTIMES, STORES } from "../sides.ts";
 import type { RetentionOrder, RetentionRates } from "./retention_process.ts";
 
-const STORES = ["file", "postgres"], RUNTIMES = ["node", "deno"];
 /** On the events that are deleted, for each one that the flood appends. */
 const LIMIT = atLeast(0.5);
 const ENTRY = "bench/standard/retention_process.ts";
 
-const { events, batch, stores, runtimes } = orExit(() => {
-  const text = { type: "string" } as const;
-  const { values: flags } = parseArgs({
-    args: Deno.args,
-    options: { events: text, batch: text, stores: text, runtimes: text },
-  });
-  return {
-    events: countOf("events", flags.events, 50_000),
-    batch: countOf("batch", flags.batch, 1),
-    stores: choiceOf("stores", flags.stores, STORES) ?? STORES,
-    runtimes: choiceOf("runtimes", flags.runtimes, RUNTIMES) ?? RUNTIMES,
-  };
-});
+const flags = parseArgs({ options: { events: TEXT, batch: TEXT, stores: TEXT, runtimes: TEXT } }).values;
+const events = countOf("events", flags.events, 50_000), batch = countOf("batch", flags.batch, 1);
+const stores = storesOf(flags.stores, STORES),
+  runtimes = choiceOf("runtimes", flags.runtimes, RUNTIMES) ?? RUNTIMES;
 
 async function measure(runtime: string, order: RetentionOrder, signal: AbortSignal): Promise<RetentionRates> {
   const [program, ...args] = runtime === "node"
@@ -51,9 +42,7 @@ await inFolder(async (folder, signal) => {
     await request.bytes();
     return new Response(null, { status: 204 });
   });
-  await using postgres = stores.includes("postgres")
-    ? await PgServer.start({ settings: { fsync: "on", shared_buffers: "256MB", synchronous_commit: "on" } })
-    : null;
+  await using postgres = stores.includes("postgres") ? await PgServer.start({ settings: DURABLE }) : null;
   const origin = `http://127.0.0.1:${receiver.addr.port}`;
   for (const kind of stores) {
     for (const runtime of runtimes) {

@@ -14,8 +14,7 @@ import { BackgroundRunner } from "../../lib/runtime/background/runner.ts";
 import { realClock, realNow, realTimers } from "../../lib/runtime/ports.ts";
 import { pause } from "../../lib/runtime/waits.ts";
 import { storeKeys } from "../../lib/store/rows/store.ts";
-import { currentHost } from "../../tests/support/host.ts";
-import { openWorld, useHost, type World } from "../world.ts";
+import { openWorld, type World } from "../world.ts";
 import { order, ORDER_TYPE } from "./order.ts";
 
 export interface RetentionOrder {
@@ -118,7 +117,6 @@ async function measure(world: World, callers: number): Promise<Rates> {
   };
 }
 
-useHost(currentHost());
 const world = await openWorld({ file: store, origin, paths: [] });
 /** The load goes to tenants whose events are not old by the clock of retention. */
 const expiring: TenantId[] = [], lasting: TenantId[] = [];

@@ -10,10 +10,9 @@ import { baselineOf } from "../fleet/service/packages.ts";
 import { inFolder } from "../folder.ts";
 import { type Load, LOADS } from "../http/loads.ts";
 import { atMost, NO_WORSE } from "../limits.ts";
-import { judge, type Measure, of, relative, type Round } from "../measures.ts";
+import { type Found, judge, type Measure, of, relative, type Round } from "../measures.ts";
 import { figure, report, say, table } from "../report.ts";
-import type { Found } from "../roles/role.ts";
-import { choiceOf, countOf, orExit } from "../flags.ts";
+import { choiceOf, countOf, TEXT } from "../flags.ts";
 import { type Billed, measureBill, measureHanging, measureMemory, measureRate } from "./phases.ts";
 import { buildReleasedWorker, measureStartup } from "./startup.ts";
 import { startWorkerd } from "./workerd.ts";
@@ -21,14 +20,9 @@ import { startWorkerd } from "./workerd.ts";
 /** The service under Cloudflare's limits, which counts what is billed. */
 const LIMITED_WORKER = "tests/runtimes/workers/support/limited_worker.ts";
 const PHASES = ["startup", "rate", "hanging", "bill", "memory"] as const;
-const text = { type: "string" } as const;
-const { values: flags } = orExit(() =>
-  parseArgs({ options: { rounds: text, n: text, seconds: text, only: text } })
-);
-const rounds = orExit(() => countOf("rounds", flags.rounds, 5));
-const n = orExit(() => countOf("n", flags.n, 10_000));
-const seconds = orExit(() => countOf("seconds", flags.seconds, 8));
-const phases = orExit(() => choiceOf("only", flags.only, PHASES)) ?? PHASES;
+const flags = parseArgs({ options: { rounds: TEXT, n: TEXT, seconds: TEXT, only: TEXT } }).values;
+const rounds = countOf("rounds", flags.rounds, 5), n = countOf("n", flags.n, 10_000);
+const seconds = countOf("seconds", flags.seconds, 8), phases = choiceOf("only", flags.only, PHASES) ?? PHASES;
 
 const ONE_BY_ONE: Load = { name: "5 a second without a key", perSecond: 5 };
 /** The first has the limit. */
@@ -140,15 +134,15 @@ await inFolder(async (dir, signal) => {
   };
   await bundleWorker(WORKERS_MAIN, run.own);
   await bundleWorker(LIMITED_WORKER, run.limited);
-  const measured = Array.from({ length: rounds }, (): Round => ({ bare: [], phases: {} }));
+  const measured = Array.from({ length: rounds }, (): Round => ({}));
   for (const phase of phases) {
     // Counts and sizes hardly vary, so one round is enough.
     for (
       const [i, round] of measured.slice(0, phase === "bill" || phase === "memory" ? 1 : rounds).entries()
     ) {
       signal.throwIfAborted();
-      round.phases[phase] = await RUNS[phase](run, i);
-      say({ phase, round: i + 1, ...round.phases[phase] });
+      round[phase] = await RUNS[phase](run, i);
+      say({ phase, round: i + 1, ...round[phase] });
     }
   }
   if (report(judge(MEASURES, measured)).length > 0) Deno.exitCode = 1;

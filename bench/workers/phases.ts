@@ -6,7 +6,7 @@ import { STANDARD_TENANTS } from "../http/session.ts";
 import { createTenants } from "../http/tenants.ts";
 import { inParallel, sleep, warmUp } from "../payload.ts";
 import { order, ORDER_TYPE } from "../standard/order.ts";
-import { stats } from "../roles/receipts.ts";
+import { stats } from "../receipts.ts";
 import { inspect } from "./inspector.ts";
 import type { Running } from "./workerd.ts";
 

@@ -11,7 +11,7 @@ import wrangler from "../../wrangler.json" with { type: "json" };
 import { spawn, stop } from "../children.ts";
 import { NO_LIMITS } from "../http/session.ts";
 import { createEventType } from "../http/tenants.ts";
-import { serviceEnv } from "../recovery.ts";
+import { serviceEnv } from "../serve.ts";
 
 export interface Running extends AsyncDisposable {
   child: Deno.ChildProcess;

@@ -32,25 +32,27 @@ Deno.test("against: a name that is no commit, and a phase that is none, are refu
   );
   assert.match(
     await refused(["--against", "HEAD", "--only", "apend"]),
-    /^Cannot compare "apend": the phases are append, /,
+    /^Cannot use --only "apend": choose from standard, /,
   );
 });
 
 Deno.test("against: an interrupted run leaves neither a folder nor a process", { ignore }, async () => {
   const folder = await Deno.makeTempDir();
   const child = new Deno.Command(Deno.execPath(), {
-    args: ["run", "--allow-all", MAIN, "--against", "HEAD", "--only", "append"],
+    args: ["run", "--allow-all", MAIN, "--against", "HEAD", "--only", "http", "--runtimes", "deno"],
     env: { TMPDIR: folder },
     stdout: "null",
     stderr: "null",
   }).spawn();
-  // Its engine has begun when it has a store.
-  const begun = () => [...Deno.readDirSync(folder)].some(({ name }) => existsSync(`${folder}/${name}/1.db`));
-  await ended("the engine runs", child, eventually("it has a store", begun));
+  // A service has begun when it has a store.
+  const hasStore = (name: string): boolean => existsSync(`${folder}/${name}/baseline-deno-file.db`);
+  const begun = () => [...Deno.readDirSync(folder)].some(({ name }) => hasStore(name));
+  await ended("the service runs", child, eventually("it has a store", begun));
+  const children = (await runProgram("pgrep", ["-P", `${child.pid}`])).stdout.trim().split("\n");
+  assert.equal(children.length, 2, "the receiver and the service");
   child.kill("SIGTERM");
   assert.equal((await ended("the bench ends after SIGTERM", child, child.status)).code, 2);
   assert.deepEqual([...Deno.readDirSync(folder)], []);
-  const { stdout } = await runProgram("pgrep", ["-f", folder]);
-  assert.equal(stdout, "", "processes that name the folder");
+  assert.deepEqual(children.filter((pid) => existsSync(`/proc/${pid}`)), []);
   await Deno.remove(folder);
 });

@@ -8,8 +8,7 @@ import { HEALTHY } from "../../bench/fleet/receivers/hosts.ts";
 import type { FleetCounts } from "../../bench/fleet/receivers/server.ts";
 import { summarize } from "../../bench/fleet/service/profile.ts";
 import { reportFleet } from "../../bench/fleet/targets.ts";
-import { slot } from "../../bench/measures.ts";
-import type { Found } from "../../bench/roles/role.ts";
+import { type Found, slot } from "../../bench/measures.ts";
 
 Deno.test("fleet: an event that never arrived is late in every figure", () => {
   const sent = (count: number, delayMs: number): SentEvent[] =>
@@ -75,7 +74,7 @@ Deno.test("fleet: a figure is judged by its absolute limit, or by its ratio to t
       [slot(phase, sideOf(setup, "1.0.0"))]: before,
       [slot(phase, sideOf(setup, "now"))]: now,
     };
-    const { missed, markdown } = reportFleet(setup, Array(3).fill({ bare: [], phases }), "1.0.0");
+    const { missed, markdown } = reportFleet(setup, Array(3).fill(phases), "1.0.0");
     assert.equal(missed.length, misses, reason);
     assert.equal(markdown.includes("| NO "), misses > 0, reason);
   }

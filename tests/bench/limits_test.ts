@@ -33,7 +33,7 @@ Deno.test("limits: noise of a quarter seldom raises the alarm, and a halved rate
 
 Deno.test("limits: an absolute limit holds for the median, and a ratio without its base has no verdict", () => {
   const verdict = (measure: Measure, ...counts: number[]): Verdict | null =>
-    judge([measure], counts.map((count) => ({ bare: [], phases: { now: { count } } })))[0]!.met;
+    judge([measure], counts.map((count) => ({ now: { count } })))[0]!.met;
   const timeouts = { name: "timeouts", unit: "", value: of("now", "count"), limit: atMost(0) };
   assert.deepEqual([verdict(timeouts, 1), verdict(timeouts, 1, 0, 1), verdict(timeouts, 0, 9, 0)], [
     "NO",

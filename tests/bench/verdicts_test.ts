@@ -1,27 +1,24 @@
 /** The benchmarks' flags and verdicts. Nothing is measured here. */
 import assert from "node:assert/strict";
-import { compare, pairedOn } from "../../bench/changes.ts";
 import { baselineOf } from "../../bench/fleet/service/packages.ts";
 import { footprintMeasures } from "../../bench/footprint/targets.ts";
 import { figuresTable } from "../../bench/http/figures.ts";
 import { isComplete } from "../../bench/http/producer.ts";
 import { httpMeasures } from "../../bench/http/targets.ts";
 import { judge, type Measure, type Round } from "../../bench/measures.ts";
-import { parseFlags, planOf } from "../../bench/suite/plan.ts";
+import { parseFlags, planOf } from "../../bench/http/plan.ts";
 import { lastRelease, RELEASES } from "../support/releases.ts";
 
 /** A round in which each slot, such as `http deno/file`, found one figure. */
-const round = (field: string, slots: Record<string, number>): Round => ({
-  bare: [],
-  phases: Object.fromEntries(Object.entries(slots).map(([slot, value]) => [slot, { [field]: value }])),
-});
+const round = (field: string, slots: Record<string, number>): Round =>
+  Object.fromEntries(Object.entries(slots).map(([slot, value]) => [slot, { [field]: value }]));
 
 /** The names of the measures that raise the alarm when three rounds find the same. */
 const alarms = (measures: Measure[], round: Round): string[] =>
   judge(measures, [round, round, round]).filter(({ met }) => met === "NO").map(({ name }) => name);
 
 const overHttp = (deno: number, node: number): Round =>
-  round("perSecond", { "http deno/file": deno, "http node/file": node, "http_key forwarder": 1_000 });
+  round("perSecond", { "http deno/file": deno, "http node/file": node });
 
 Deno.test("bench standard: a side is held against the baseline on its own runtime and store", () => {
   const found = round("allCpuUs", {
@@ -59,14 +56,6 @@ Deno.test("bench: the default baseline is the last release, and a release's comm
   ]);
 });
 
-Deno.test("against: a runtime is compared with itself", () => {
-  const slots = { "http now/deno": 1, "http before/deno": 2, "http now/node": 4, "http before/node": 8 };
-  const sides = (runtime: "deno" | "node") =>
-    compare(pairedOn(runtime, [round("cpuUs", slots)])).map(({ now, before }) => [now.median, before.median]);
-  assert.deepEqual(sides("node"), [[4, 8]]);
-  assert.deepEqual(sides("deno"), [[1, 2]]);
-});
-
 Deno.test("against: the last release is the highest version among tags and listed releases", () => {
   const releases = { "0.9.0": "nine", "0.8.0": "eight" };
   assert.equal(lastRelease([""], releases), "nine");
@@ -81,14 +70,14 @@ Deno.test("against: the commit may be left out", () => {
   assert.deepEqual({ ...parseFlags(["--against", "HEAD"]) }, { against: "HEAD" });
 });
 
-Deno.test("bench: --only takes phases and groups, and a bad value is refused with its flag", () => {
+Deno.test("bench: --only takes phases and groups, and a bad value is refused with its flag", async () => {
   const plan = (line: string) => planOf(parseFlags(`--quick --runtimes deno ${line}`.split(" ")));
-  const { http, engine } = plan("--only fan,http_tls,http --events 500");
-  assert.deepEqual([http.phases, engine.phases, http.n, engine.n], [["http", "http_tls"], ["fan"], 500, 500]);
-  assert.deepEqual([plan("--only serve").http.phases.length, plan("--only serve").engine.phases], [13, []]);
+  const { phases, n, baseline } = await plan("--only http_batch,http --events 500");
+  assert.deepEqual([phases, n, baseline], [["http", "http_batch"], 500, null]);
+  assert.equal((await plan("--only standard,bytes_10k")).phases.length, 7);
   for (const line of ["--only htp", "--rounds 0", "--events 1.5", "--stores redis", "--runtimes bun"]) {
     const [flag, value] = line.split(" ");
-    assert.throws(() => plan(line), new RegExp(`Cannot use ${flag} "${value}": `));
+    await assert.rejects(plan(line), new RegExp(`Cannot use ${flag} "${value}": `));
   }
 });
 
@@ -96,10 +85,9 @@ Deno.test("bench: the Markdown table has the medians of the sides that ran", () 
   assert.deepEqual(
     figuresTable([overHttp(1, 2_000), overHttp(300, 3_000), overHttp(400, 9_000)]).split("\n"),
     [
-      "| Measure                    | Deno, file | Node, file | Forwarder |",
-      "| -------------------------- | ---------- | ---------- | --------- |",
-      "| without an Idempotency-Key | 300/s      | 3,000/s    |           |",
-      "| the standard load          |            |            | 1,000/s   |",
+      "| Measure                    | Deno, file | Node, file |",
+      "| -------------------------- | ---------- | ---------- |",
+      "| without an Idempotency-Key | 300/s      | 3,000/s    |",
     ],
   );
 });

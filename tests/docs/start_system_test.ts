@@ -1,6 +1,6 @@
 /**
  * From a clone with an empty cache to a verified webhook: by the README, and by the quick start. Both begin with the
- * same command, so they share one service. `bench/quick_start.ts` measures how long they take.
+ * same command, so they share one service.
  */
 import assert from "node:assert/strict";
 import { makePlace } from "../e2e/process/support/process.ts";

@@ -1,6 +1,6 @@
 /** The phases that watch one tenant: its receiver rejects some events, has few workers, or has hanging neighbours. */
 import { nowMs } from "../../payload.ts";
-import type { Found } from "../../roles/role.ts";
+import type { Found } from "../../measures.ts";
 import { delaysOf, percentWithin, type SentEvent } from "../delays.ts";
 import { metered } from "../meter.ts";
 import { HEALTHY } from "../receivers/hosts.ts";

@@ -1,5 +1,5 @@
 /** What a phase is, and the sizes that all phases run with. */
-import type { Found } from "../../roles/role.ts";
+import type { Found } from "../../measures.ts";
 import type { Metered } from "../meter.ts";
 import type { Host } from "../receivers/hosts.ts";
 

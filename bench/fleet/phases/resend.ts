@@ -2,7 +2,7 @@
 import { KEEP_OFF_MS } from "../../../lib/store/rows/jobs.ts";
 import { expecting, makeApi } from "../../../tests/e2e/process/support/api.ts";
 import { nowMs, sleep } from "../../payload.ts";
-import type { Found } from "../../roles/role.ts";
+import type { Found } from "../../measures.ts";
 import { metered } from "../meter.ts";
 import { externalIdOf, HEALTHY } from "../receivers/hosts.ts";
 import type { Phase, PhaseContext } from "./phase.ts";

@@ -1,6 +1,6 @@
 /** The phases that send to the whole fleet: at a steady rate, at the highest rates, and once to every quiet host. */
 import { nowMs, sleep } from "../../payload.ts";
-import type { Found } from "../../roles/role.ts";
+import type { Found } from "../../measures.ts";
 import { countLate, delaysOf, rateOf, type SentEvent } from "../delays.ts";
 import { metered } from "../meter.ts";
 import {

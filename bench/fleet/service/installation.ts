@@ -1,5 +1,4 @@
 /** One package on one runtime and store, in production mode. It seeds a store once, and gives each phase a copy. */
-import { existsSync } from "node:fs";
 import { mintKey } from "../../../lib/api_key_text.ts";
 import { realRandom } from "../../../lib/runtime/ports.ts";
 import { expecting, makeApi } from "../../../tests/e2e/process/support/api.ts";
@@ -8,9 +7,8 @@ import { stop } from "../../children.ts";
 import { createDatabase, inDatabase } from "../../databases.ts";
 import { NO_LIMITS } from "../../http/session.ts";
 import { createEndpoint, createEventType } from "../../http/tenants.ts";
-import { removeStore } from "../../ours.ts";
 import { inParallel } from "../../payload.ts";
-import { serve, type Serving } from "../../serve.ts";
+import { copyStore, removeStore, serve, type Serving } from "../../serve.ts";
 import type { Runtime, Side } from "../../sides.ts";
 import { DOMAIN, externalIdOf, hostNameOf } from "../receivers/hosts.ts";
 import { type Build, commandOf, packageFolder } from "./packages.ts";
@@ -78,8 +76,7 @@ export class Installation {
     const run = (store: string): Promise<T> => this.serve(store, work);
     if (postgres !== undefined) return await inDatabase(postgres, run, template);
     const file = `${dir}/phase.db`;
-    await Deno.copyFile(template, file);
-    if (existsSync(`${template}-wal`)) await Deno.copyFile(`${template}-wal`, `${file}-wal`);
+    await copyStore(template, file);
     return await run(file).finally(() => removeStore(file));
   }
 

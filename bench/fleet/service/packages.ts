@@ -1,10 +1,10 @@
 /** Builds the packages that are measured: the working tree's, and the baseline release's, which is cached. */
 import { existsSync } from "node:fs";
 import { cp } from "node:fs/promises";
-import { ROOT } from "../../../tools/build/bundle.ts";
+import { pathToFileURL } from "node:url";
+import { type bundle, ROOT } from "../../../tools/build/bundle.ts";
 import { cacheFolder } from "../../../tools/test/cache.ts";
-import { deno } from "../../children.ts";
-import { bundleIn } from "../../sides.ts";
+import { buildIn } from "../../sides.ts";
 import { findCommit, listTags, unpackCommit } from "../../snapshots.ts";
 import { lastRelease, RELEASES } from "../../../tests/support/releases.ts";
 
@@ -54,10 +54,10 @@ export async function buildPackage(build: Build, dir: string): Promise<void> {
 
 /** The package holds only Node's bundle, so the one of `deno task install` is added to it. */
 async function buildInto(folder: string, root: string): Promise<void> {
-  const { success } = await deno("tools/build.ts", [], {}, root).output();
-  if (!success) throw new Error(`Cannot measure: deno task build failed in ${root}.`);
+  await buildIn(root);
   for (const path of ["bin", "dist/bundle", "package.json"]) {
     await cp(root + path, `${folder}/${path}`, { recursive: true });
   }
-  await bundleIn(root, "runtimes/deno/main.ts", `${folder}/dist/bundle/deno`);
+  const tools: { bundle: typeof bundle } = await import(pathToFileURL(`${root}tools/build/bundle.ts`).href);
+  await tools.bundle("runtimes/deno/main.ts", `${folder}/dist/bundle/deno`);
 }

@@ -1,7 +1,6 @@
 /** A durable PostgreSQL server that counts statements with `pg_stat_statements`. */
 import { PgServer } from "../../../tests/support/postgres.ts";
-import { allRows, databaseName } from "../../databases.ts";
-import { DURABLE } from "../../http/run.ts";
+import { allRows, databaseName, DURABLE } from "../../databases.ts";
 import { figure, table } from "../../report.ts";
 
 export interface Statement {

@@ -2,7 +2,7 @@
  * `deno task bench fairness`: another tenant's p99 from an event's request to its receipt, beside a load and calm, in
  * turns. Exits 1 if a load's rounds are beyond its limit. It takes about five minutes.
  *
- *   --runtime deno|node     default: both. Node is the newest that the tests would use
+ *   --runtime deno|node     default: both
  *   --row saves|fan-out     8 callers who save filters or code without pause, or 1,000 filters at 100 events a second
  *   --only WORDS            the loads that have them in their name
  *   --rounds 5 --seconds 3  each round measures a calm time and each load for so long, at 100 samples a second
@@ -14,28 +14,17 @@ import { pause } from "../../../tests/support/within.ts";
 import { type Load, loads, type Round } from "./loads.ts";
 import { openService } from "./service.ts";
 import { atMost, verdictOnRatios } from "../../limits.ts";
-import { countOf, orExit } from "../../flags.ts";
+import { countOf, TEXT } from "../../flags.ts";
 
 /** Code that is not compiled yet would make the first calm time slow, and its ratios small. */
 const WARM_UP_MS = 3 * SECOND_MS;
 
-const { values: flags } = orExit(() =>
-  parseArgs({
-    args: Deno.args,
-    options: {
-      runtime: { type: "string" },
-      row: { type: "string" },
-      only: { type: "string", default: "" },
-      rounds: { type: "string" },
-      seconds: { type: "string" },
-    },
-  })
-);
-const rounds = orExit(() => countOf("rounds", flags.rounds, 5));
-const seconds = orExit(() => countOf("seconds", flags.seconds, 3));
+const flags =
+  parseArgs({ options: { runtime: TEXT, row: TEXT, only: TEXT, rounds: TEXT, seconds: TEXT } }).values;
+const rounds = countOf("rounds", flags.rounds, 5), seconds = countOf("seconds", flags.seconds, 3);
 const runtimes = (["deno", "node"] as const).filter((name) => name === (flags.runtime ?? name));
 const chosenLoads = (): Load[] =>
-  loads().filter(({ name, row }) => row === (flags.row ?? row) && name.includes(flags.only));
+  loads().filter(({ name, row }) => row === (flags.row ?? row) && name.includes(flags.only ?? ""));
 
 /** The other tenant's times in ms, for each round. */
 type Samples = number[][];

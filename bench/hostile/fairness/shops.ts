@@ -1,9 +1,9 @@
 /** A tenant with 1,000 endpoints that have filters. Each of its events passes one of them. */
-import { MAX_ENDPOINTS_PER_SCOPE_OWNER, SECOND_MS } from "../../../lib/limits.ts";
+import { MAX_ENDPOINTS_PER_SCOPE_OWNER } from "../../../lib/limits.ts";
 import { appendTo, becomeNew, ownPath, writeAll } from "../../../tests/e2e/hostile/attacker.ts";
 import type { World } from "../../../tests/e2e/hostile/world.ts";
 import { expecting, makeApi } from "../../../tests/e2e/process/support/api.ts";
-import { pause } from "../../../tests/support/within.ts";
+import { atRate } from "../../payload.ts";
 
 const ENDPOINTS = 1_000, TYPE = "hostile.shop";
 const NO_CONTENT = new TextEncoder().encode("HTTP/1.1 204 No Content\r\n\r\n");
@@ -44,15 +44,11 @@ export async function createShops(world: World, resetCount: () => Promise<unknow
     received: 0,
     async send(perSecond, seconds) {
       acceptDeliveries(world, () => shops.received++);
-      const began = performance.now(), responses: Promise<number>[] = [];
-      for (let i = 0; i < seconds * perSecond; i++) {
-        const waitMs = began + i * SECOND_MS / perSecond - performance.now();
-        if (waitMs > 0) await pause(waitMs);
-        responses.push(
-          appendTo(own, TYPE, 1, { amount: 100, country: "fr", shop: shops.sent++ % ENDPOINTS }),
-        );
-      }
-      await Promise.all(responses);
+      await atRate(
+        seconds * perSecond,
+        perSecond,
+        () => appendTo(own, TYPE, 1, { amount: 100, country: "fr", shop: shops.sent++ % ENDPOINTS }),
+      );
     },
   };
   return shops;

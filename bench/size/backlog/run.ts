@@ -3,15 +3,12 @@
  * ten times the tenants, the event size and the deliveries pending.
  */
 import { startReceiver, stop } from "../../children.ts";
-import { addOrigins } from "../../http/receivers.ts";
-import { cpuPerEvent, cpuTimeOf } from "../../http/usage.ts";
+import { cpuPerEvent, cpuTimeOf, peakRssMb } from "../../http/usage.ts";
 import { atMost } from "../../limits.ts";
-import { judge, type Measure, of, quotient, relative, type Round, slot } from "../../measures.ts";
+import { type Found, judge, type Measure, of, quotient, relative, type Round, slot } from "../../measures.ts";
 import { quiet } from "../../quiet.ts";
 import { report, say } from "../../report.ts";
-import { peakRssMb } from "../../roles/memory.ts";
-import { arrived, forget, stats } from "../../roles/receipts.ts";
-import type { Found } from "../../roles/role.ts";
+import { addOrigins, arrived, forget, stats } from "../../receipts.ts";
 import { countOf, runtimesOf } from "../../flags.ts";
 import { serve } from "../../serve.ts";
 import { type Runtime, RUNTIME_NAMES, type Side, sidesOf } from "../../sides.ts";
@@ -118,16 +115,16 @@ export async function benchBacklog(flags: BacklogFlags, dir: string, signal: Abo
     for (const { fill } of loads) await fill();
     return 0;
   }
-  const sides = await sidesOf(chosen, dir), rounds: Round[] = [];
+  const sides = await sidesOf(chosen), rounds: Round[] = [];
   for (; rounds.length < count; sides.reverse(), loads.reverse()) {
-    const round: Round = { bare: [], phases: {} };
+    const round: Round = {};
     rounds.push(round);
     for (const side of sides) {
       for (const { name, file, origins, fill } of loads) {
         await fill();
         await quiet(QUIET_MS);
         signal.throwIfAborted();
-        const found = round.phases[slot(name, side.name)] = await workOff(
+        const found = round[slot(name, side.name)] = await workOff(
           side,
           file,
           origin,

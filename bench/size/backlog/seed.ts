@@ -17,8 +17,8 @@ import { endpointKeys } from "../../../lib/store/rows/endpoints.ts";
 import { type DeliverJob, jobKeys } from "../../../lib/store/rows/jobs.ts";
 import { tenantKeys } from "../../../lib/store/rows/tenants.ts";
 import { encodeValue } from "../../../runtimes/node/store/values.ts";
-import { EVENT_TYPE, invoice, SECRET } from "../../payload.ts";
-import { endpointId, endpointRow, MASTER_KEY, tenantRow } from "../../world.ts";
+import { EVENT_TYPE, invoice, MASTER_KEY, SECRET } from "../../payload.ts";
+import { endpointId, endpointRow, tenantRow } from "../../world.ts";
 
 const TENANTS_PER_COMMIT = 250;
 /** An invoice with so many more lines is 1 KB larger. */

@@ -1,14 +1,13 @@
 /** Keeps a store at its load: seeding takes minutes, so what a run has delivered is only replaced. */
 import { existsSync } from "node:fs";
-import { realClock, realIds, realNow, realRandom, realTimers } from "../../../lib/runtime/ports.ts";
 import type { Kv } from "../../../lib/store/kv.ts";
-import { openStoreIn } from "../../../lib/store/open_store.ts";
 import { jobKeys } from "../../../lib/store/rows/jobs.ts";
 import { storeKeys } from "../../../lib/store/rows/store.ts";
-import { denoHost } from "../../../runtimes/deno/host.ts";
+import { stop } from "../../children.ts";
 import { sleep } from "../../payload.ts";
-import { startUp } from "../../serve.ts";
+import { serve } from "../../serve.ts";
 import { denoSide } from "../../sides.ts";
+import { withKv } from "../fill/store.ts";
 import { seedPending, seedTenants, type Shape } from "./seed.ts";
 
 /** Between two parts an interrupt is noticed. */
@@ -21,8 +20,11 @@ export async function fillStore(
   origins: readonly string[],
   signal: AbortSignal,
 ): Promise<number> {
-  if (!existsSync(file)) await startUp(denoSide(), { file, origin: origins[0]! });
-  const { shards, pending } = await prepare(file, shape, origins);
+  if (!existsSync(file)) await stop((await serve(denoSide(), { file, origin: origins[0]! })).child);
+  const { shards, pending } = await withKv(file, async (kv) => {
+    await seedTenants(kv, shape, origins);
+    return { shards: (await kv.get(storeKeys.schema())).value!.job_shards!, pending: await countPending(kv) };
+  });
   const missing = Math.max(0, shape.pending - pending);
   for (let added = 0; added < missing; added += PART) {
     await sleep(SIGNAL_MS);
@@ -30,21 +32,6 @@ export async function fillStore(
     seedPending(file, shape, shards, Math.min(PART, missing - added));
   }
   return missing;
-}
-
-async function prepare(
-  file: string,
-  shape: Shape,
-  origins: readonly string[],
-): Promise<{ shards: number; pending: number }> {
-  const ports = { timers: realTimers, now: realNow, clock: realClock, ids: realIds(), random: realRandom };
-  const { kv } = await openStoreIn(denoHost().storage, file, ports);
-  try {
-    await seedTenants(kv, shape, origins);
-    return { shards: (await kv.get(storeKeys.schema())).value!.job_shards!, pending: await countPending(kv) };
-  } finally {
-    kv.close();
-  }
 }
 
 async function countPending(kv: Kv): Promise<number> {

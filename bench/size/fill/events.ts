@@ -28,7 +28,7 @@ import { eventKeys } from "../../../lib/store/rows/events.ts";
 import { fingerprintOf } from "../../../routes/server/idempotency/request_key.ts";
 import { externalIdOf, HEALTHY, zipf } from "../../fleet/receivers/hosts.ts";
 import { order, ORDER_TYPE } from "../../standard/order.ts";
-import { HASH_KEY } from "../../world.ts";
+import { HASH_KEY } from "../../payload.ts";
 
 /** What the events of one tenant share. */
 export interface Shop {

@@ -1,4 +1,4 @@
-/** What a producer gets with default settings, from a real process. `bench/process/main.ts` measures what it costs. */
+/** What a producer gets with default settings, from a real process. */
 import { expecting, makeApi, makeTenant, makeTenantKey, TYPE } from "./support/api.ts";
 import { FIRST_KEY, makePlace, startService } from "./support/process.ts";
 

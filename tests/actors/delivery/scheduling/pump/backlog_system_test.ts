@@ -1,6 +1,6 @@
 /**
  * More due at once than the system can take: after an outage, behind a dead endpoint, from many endpoints
- * together. `STORM=full` runs the full sizes, up to 100,000 jobs. `bench/hostile/backlog.ts` measures time and memory.
+ * together. `STORM=full` runs the full sizes, up to 100,000 jobs.
  */
 import assert from "node:assert/strict";
 import { eventually, PATIENCE_MS } from "../../../../support/within.ts";

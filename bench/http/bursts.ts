@@ -2,9 +2,9 @@
  * `--against --bursts N`: all services stay up and get short bursts in turn. A shared machine's speed drifts by a
  * quarter within a minute, and much less within a few seconds.
  */
-import type { Found } from "../roles/role.ts";
+import type { Found } from "../measures.ts";
 
-type Results = AsyncGenerator<[phase: string, found: Found]>;
+export type Results = AsyncGenerator<[phase: string, found: Found]>;
 
 /**
  * Advances one service at a time. Their order is random, so that no periodic disturbance keeps hitting the same one.
@@ -34,6 +34,6 @@ function totalOf(bursts: readonly Found[]): Found {
   return {
     ...bursts[0]!.perSecond !== undefined &&
       { perSecond: Math.round(1 / mean(({ perSecond }) => 1 / perSecond!)) },
-    cpuUs: Math.round(mean(({ cpuUs }) => cpuUs!)),
+    allCpuUs: Math.round(mean(({ allCpuUs }) => allCpuUs!)),
   };
 }

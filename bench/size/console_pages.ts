@@ -1,4 +1,4 @@
-/** The pages that the console's benchmark times, below `/console`. */
+/** The pages that `bench size` times, below `/console`. */
 
 const below = (base: string, paths: readonly string[]): string[] => paths.map((path) => base + path);
 const STATUSES: readonly string[] = [
@@ -6,7 +6,7 @@ const STATUSES: readonly string[] = [
   ...below("?status=", ["delivered", "pending", "retrying", "failed"]),
 ];
 
-export const PORTAL_PAGES: readonly string[] = [
+const PORTAL_PAGES: readonly string[] = [
   ...below("/{tenant}", [
     "/endpoints",
     "/endpoints/new",

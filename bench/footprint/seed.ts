@@ -1,8 +1,7 @@
 /**
- * A store with a past and a future: N events delivered to the first endpoint (event, index and attempt rows), and N
- * jobs pending for a second one, one item each, due in ten years. Rows are the pipeline's own, in commits as large as they go.
+ * A store with a backlog: N events delivered to the first endpoint (event, index and attempt rows), and N
+ * jobs pending for a second one, one item each, all due. Rows are the pipeline's own, in commits as large as they go.
  */
-import type { Found, PhaseOptions } from "./role.ts";
 import { firstWrites } from "../../actors/delivery/attempts/first_attempts.ts";
 import { indexWrites } from "../../lib/store/events/event_index.ts";
 import { eventWrites, type StoredEvent } from "../../lib/store/events/event_store.ts";
@@ -12,32 +11,19 @@ import type { AttemptRow } from "../../lib/store/rows/attempts.ts";
 import { type DeliverJob, jobKeys } from "../../lib/store/rows/jobs.ts";
 import { buildEnvelope } from "../../lib/events/envelope.ts";
 import { type EventId, type EventKey, firstAttemptId, type Ids, type JobId } from "../../lib/ids.ts";
-import { DAY_MS } from "../../lib/limits.ts";
 import { realIds } from "../../lib/runtime/ports.ts";
 import { EVENT_TYPE, invoice } from "../payload.ts";
 import { endpointId, openWorld, TENANT } from "../world.ts";
 
-/** How far ahead the pending jobs are due: nothing of a bench reaches it but a shifted clock. */
-export const PENDING_MS = 3_650 * DAY_MS;
 const SHARDS = 8;
 const PER_COMMIT = 190;
 /** Endpoint of the delivered past, and of the jobs. */
 const DELIVERED = endpointId(0), PENDING = endpointId(9);
-/** A world with these paths has the endpoint of the jobs. */
-export const PENDING_PATHS: string[] = Array.from({ length: 10 }, (_, i) => `/hook/${i}`);
+const PATHS: string[] = Array.from({ length: 10 }, (_, i) => `/hook/${i}`);
 
-export const seed = (options: PhaseOptions): Promise<Found> =>
-  fill(options, ["/hook/0"], Date.now() + PENDING_MS);
-
-/** The same with every job due, for a real service, whose clock cannot be shifted. */
-export const seedDue = (options: PhaseOptions): Promise<Found> =>
-  fill(options, PENDING_PATHS, Date.now() - options.n);
-
-/** @param due Unix ms of the first job; the others follow 1 ms apart */
-async function fill({ file, origin, n }: PhaseOptions, paths: string[], due: number): Promise<Found> {
-  const world = await openWorld({ file, origin, paths });
-  const ids = realIds();
-  const start = performance.now();
+/** The jobs became due 1 ms apart. @param origin the receiver's */
+export async function seedBacklog(file: string, origin: string, n: number): Promise<void> {
+  const world = await openWorld({ file, origin, paths: PATHS }), ids = realIds(), due = Date.now() - n;
   for (let done = 0; done < n;) {
     const commit = world.kv.atomic(), events: StoredEvent[] = [];
     for (let i = 0; i < PER_COMMIT && done < n; i++, done++) {
@@ -55,13 +41,10 @@ async function fill({ file, origin, n }: PhaseOptions, paths: string[], due: num
     await commit.commit();
   }
   await world.close();
-  return {
-    seconds: Math.round((performance.now() - start) / 1_000),
-    fileMb: Math.round(Deno.statSync(file).size / 1e6),
-  };
 }
 
-export function eventOf(i: number, ids: Ids, type = EVENT_TYPE, data = invoice(i)): StoredEvent {
+function eventOf(i: number, ids: Ids): StoredEvent {
+  const type = EVENT_TYPE, data = invoice(i);
   const key = ids.ulid() as EventKey, id = `evt_${key}` as EventId, owner = `old-${i % 1_000}`;
   const at = Date.now(), sequence = 1 + Math.floor(i / 1_000);
   const body = buildEnvelope({
