@@ -3,14 +3,12 @@
  * outbox's SQL. Run it after a change of either. A test fails while the files are out of date.
  */
 import { reservedPattern } from "../lib/http/event_headers.ts";
-import { fileURLToPath } from "node:url";
 import { installSql } from "../cli/commands/outbox.ts";
 import { clientCalls } from "./clients/calls.ts";
 import { javascriptRoutes, javascriptTypes } from "./clients/javascript.ts";
 import { pythonFiles } from "./clients/python/project.ts";
 import { formatted } from "./formatted.ts";
-
-const ROOT = fileURLToPath(new URL("../", import.meta.url));
+import { ROOT } from "./test/project_files.ts";
 
 /** The files by their paths in the project. */
 export async function clientFiles(): Promise<Record<string, string>> {

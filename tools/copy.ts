@@ -2,6 +2,7 @@
  * A copy of the project, in which tests run with one file changed. Each copy runs one test command at a time.
  * Ctrl-C ends what runs, and removes the copies.
  */
+import { cp } from "node:fs/promises";
 import { envWithoutSettings } from "./test/environment.ts";
 import { isLocalState } from "./test/project_files.ts";
 
@@ -37,7 +38,8 @@ export class Copy {
     if (this.#all.size === 0) Deno.addSignalListener("SIGINT", this.#interrupted);
     this.#all.add(made);
     for await (const { name } of Deno.readDir(tree)) {
-      if (!LEFT_OUT.has(name) && !isLocalState(name)) await copy(`${tree}/${name}`, `${made.root}/${name}`);
+      if (LEFT_OUT.has(name) || isLocalState(name)) continue;
+      await cp(`${tree}/${name}`, `${made.root}/${name}`, { recursive: true, dereference: true });
     }
     await Deno.symlink(`${tree}/.git`, `${made.root}/.git`);
     return made;
@@ -104,11 +106,4 @@ export class Copy {
     }
     Deno.exit(130);
   };
-}
-
-async function copy(from: string, to: string): Promise<void> {
-  const info = await Deno.stat(from);
-  if (!info.isDirectory) return await Deno.copyFile(from, to);
-  await Deno.mkdir(to, { recursive: true });
-  for await (const entry of Deno.readDir(from)) await copy(`${from}/${entry.name}`, `${to}/${entry.name}`);
 }

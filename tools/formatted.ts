@@ -1,7 +1,5 @@
 /** Formats generated text as `deno fmt` would format its file. */
-import { fileURLToPath } from "node:url";
-
-const ROOT = fileURLToPath(new URL("../", import.meta.url));
+import { ROOT } from "./test/project_files.ts";
 
 export async function formatted(language: string, text: string): Promise<string> {
   const args = ["fmt", "--ext", language, "-"];

@@ -7,13 +7,16 @@
  * that no test noticed, unless `mutate/justified.ts` says why, and then exits with 1. A change that makes the
  * tests hang counts as noticed, and is printed too. `mutate/targets.ts` lists the files and their tests.
  */
+import { parseArgs } from "node:util";
 import { Copy, type Ended } from "./copy.ts";
 import { JUSTIFIED, type Justified } from "./mutate/justified.ts";
 import { applied, type Mutant, mutantsOf } from "./mutate/mutants.ts";
 import { type Target, TARGETS } from "./mutate/targets.ts";
 import { prepareTrial, type Trial } from "./mutate/trial.ts";
+import { ROOT } from "./test/project_files.ts";
 
-const TREE = new URL("..", import.meta.url).pathname.replace(/\/$/, "");
+const TEXT = { type: "string" } as const;
+const OPTIONS = { file: TEXT, lines: TEXT, jobs: TEXT, list: { type: "boolean" } } as const;
 
 interface Work {
   target: Target;
@@ -28,15 +31,10 @@ interface Result {
   result: Ended["result"] | "justified";
 }
 
-const flag = (args: string[], name: string): string | undefined => {
-  const at = args.indexOf(name);
-  return at === -1 ? undefined : args[at + 1];
-};
-
-function selectWork(args: string[]): Work[] {
-  const files = flag(args, "--file")?.split(","), lines = flag(args, "--lines")?.split(",").map(Number);
+function selectWork(flags: { file?: string; lines?: string }): Work[] {
+  const files = flags.file?.split(","), lines = flags.lines?.split(",").map(Number);
   return TARGETS.filter(({ file }) => files?.some((part) => file.includes(part)) ?? true).map((target) => {
-    const text = Deno.readTextFileSync(`${TREE}/${target.file}`);
+    const text = Deno.readTextFileSync(ROOT + target.file);
     const { mutants = [], skipped = [] } = Object.groupBy(
       mutantsOf(text),
       ({ line }) => lines === undefined || lines.includes(line) ? "mutants" : "skipped",
@@ -46,17 +44,18 @@ function selectWork(args: string[]): Work[] {
 }
 
 async function main(args: string[]): Promise<number> {
-  const selected = selectWork(args), jobs = Number(flag(args, "--jobs") ?? 2);
+  const flags = parseArgs({ args, options: OPTIONS }).values;
+  const selected = selectWork(flags), jobs = Number(flags.jobs ?? 2);
   if (selected.length === 0) return complain("no mutant matches --file and --lines");
   if (!(jobs >= 1)) return complain("--jobs must be at least 1");
-  if (args.includes("--list")) {
+  if (flags.list) {
     for (const { target, mutants } of selected) {
       for (const { line, is } of mutants) console.log(`${target.file}:${line} ${is}`);
     }
     return 0;
   }
 
-  const copies = await Promise.all(Array.from({ length: jobs }, () => Copy.of(TREE)));
+  const copies = await Promise.all(Array.from({ length: jobs }, () => Copy.of(ROOT)));
   try {
     const all: Result[] = [];
     let stale = 0;

@@ -7,36 +7,20 @@
  * must pass, and with the fault, where it must fail. `--only` takes the entries that contain these words, such as
  * `D3`. Exit code 1: a fault went unnoticed, or an entry is outdated. 2: no entry has the words.
  */
+import { parseArgs } from "node:util";
 import { Copy } from "./copy.ts";
 import { type Break, BREAKS } from "./promises/breaks.ts";
 import { type Files, locate, readProject } from "./promises/search.ts";
+import { parseDenoReport, type TestCase } from "./test/junit.ts";
+import { ROOT } from "./test/project_files.ts";
 
-const TREE = new URL("..", import.meta.url).pathname.replace(/\/$/, "");
 const UNBROKEN_MS = 600_000;
 /** With the fault a test gets four times its unbroken time, and this. One that hangs has noticed, too. */
 const SPARE_MS = 60_000;
 
-const flag = (args: string[], name: string): string | undefined => {
-  const at = args.indexOf(name);
-  return at === -1 ? undefined : args[at + 1];
-};
-
-interface Ran {
-  test: string;
-  /** How its first line begins. Null: it passed. */
-  failure: string | null;
-}
-
-const ENTITIES: Record<string, string> = { amp: "&", lt: "<", gt: ">", quot: '"', apos: "'" };
-const plain = (text: string): string => text.replace(/&([a-z]+);/g, (_, name) => ENTITIES[name]!);
-
 /** The tests that ran, in what `--reporter=junit` prints. */
-const ranIn = (report: string): Ran[] =>
-  [...report.matchAll(/<testcase name="(.*?)" .*>(?!\s*<skipped)(?:\s*<failure message="([^"\n]{0,160}))?/g)]
-    .map(([, test, failure]) => ({
-      test: plain(test!),
-      failure: failure === undefined ? null : plain(failure),
-    }));
+const ranIn = (report: string): TestCase[] =>
+  parseDenoReport(report).filter(({ result }) => result !== "ignored");
 
 interface Verdict {
   noticed: boolean;
@@ -63,14 +47,15 @@ async function tryBreak(copy: Copy, entry: Break, files: Files): Promise<Verdict
   const limitMs = SPARE_MS + 4 * (Date.now() - began);
   const { result, output } = await copy.test(args, change, limitMs);
   if (result === "timed out") return { noticed: true, why: `${testName}: still running after ${limitMs} ms` };
-  const first = ranIn(output).find(({ test, failure }) => failure !== null && test.includes(testName));
+  const first = ranIn(output).find(({ name, result }) => result === "failed" && name.includes(testName));
   return first === undefined
     ? { noticed: false, why: `with ${change.file} changed, this test did not fail: ${testName}` }
-    : { noticed: true, why: `${first.test}: ${first.failure}` };
+    : { noticed: true, why: `${first.name}: ${first.message?.split("\n", 1)[0]}` };
 }
 
 async function main(args: string[]): Promise<number> {
-  const only = flag(args, "--only") ?? "", jobs = Number(flag(args, "--jobs") ?? 2);
+  const { values } = parseArgs({ args, options: { only: { type: "string" }, jobs: { type: "string" } } });
+  const only = values.only ?? "", jobs = Number(values.jobs ?? 2);
   const chosen = BREAKS.filter(({ invariant, fault, test }) =>
     `${invariant}: ${test} ${fault}`.includes(only)
   );
@@ -78,9 +63,9 @@ async function main(args: string[]): Promise<number> {
     console.error(`Cannot break an invariant: no entry of tools/promises/breaks.ts has the words ${only}.`);
     return 2;
   }
-  const files = await readProject(TREE), waiting = [...chosen];
+  const files = readProject(ROOT), waiting = [...chosen];
   const copies = await Promise.all(
-    Array.from({ length: Math.min(jobs, chosen.length) }, () => Copy.of(TREE)),
+    Array.from({ length: Math.min(jobs, chosen.length) }, () => Copy.of(ROOT)),
   );
   let unnoticed = 0;
   try {

@@ -1,11 +1,10 @@
 /** `deno task release`: cuts a release, or builds the files of the current version. It pushes and publishes nothing. */
-import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
 import { RELEASE } from "../lib/release.ts";
 import { buildRelease } from "./release/build_release.ts";
 import { cutRelease } from "./release/cut_release.ts";
+import { ROOT } from "./test/project_files.ts";
 
-const ROOT: string = fileURLToPath(new URL("../", import.meta.url));
 const USAGE = `Usage:
   deno task release VERSION           builds, tests, commits and tags a release, and opens the next version
   deno task release VERSION --quick   does the same, but leaves most tests to the tag's workflow

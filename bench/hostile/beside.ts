@@ -8,6 +8,7 @@
 import { CONNECTION_LIMITS } from "../../lib/listen/limits.ts";
 import { makeApi, makeEndpoint, makeTenantType, TYPE } from "../../tests/e2e/process/support/api.ts";
 import { endWithParent } from "../../tests/e2e/hostile/end_with_parent.ts";
+import { type Spread, spread } from "../payload.ts";
 import { LateTimer } from "./late_timer.ts";
 
 export interface Beside {
@@ -20,21 +21,9 @@ export interface Beside {
   deliveryMs: number[];
 }
 
-export interface Spread {
-  count: number;
-  p50: number;
-  p99: number;
-}
-
 const EVENT_EVERY_MS = 25, HEALTH_EVERY_MS = 20;
 /** Of each kind. A service that gets little of a busy machine falls behind, and cuts off a client with too many connections. */
 const MAX_UNDER_WAY = CONNECTION_LIMITS.connectionsPerClient / 4;
-
-function spread(values: number[]): Spread {
-  const sorted = values.splice(0).sort((a, b) => a - b);
-  const at = (part: number) => Math.round(sorted[Math.floor(sorted.length * part)] ?? 0);
-  return { count: sorted.length, p50: at(0.5), p99: at(0.99) };
-}
 
 if (import.meta.main) {
   endWithParent();
@@ -57,7 +46,7 @@ if (import.meta.main) {
       const found: Beside = {
         stall: timer.take(),
         health: spread([...health.splice(0), ...open(asked.values())]),
-        delivery: spread([...deliveryMs]),
+        delivery: spread(deliveryMs),
         deliveryMs,
       };
       return Response.json(found);

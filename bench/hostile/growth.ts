@@ -2,6 +2,7 @@
 import { readJson } from "../../lib/json/json.ts";
 import { nearest } from "../../lib/text/nearest.ts";
 import { JsonText } from "../../routes/console/ui/json_text.tsx";
+import { median } from "../payload.ts";
 import type { Ratio, Wanted } from "./ratio.ts";
 
 /** Quadratic work has this ratio, and linear work has 1. */
@@ -43,7 +44,11 @@ export function* growth(wanted: Wanted): Generator<Ratio> {
       { length: ROUNDS },
       () => msOf(() => run(size), 1) / msOf(() => run(size / PARTS), PARTS),
     );
-    const ratio = ratios.sort((a, b) => a - b)[ROUNDS >> 1]!;
-    yield { name: `growth: ${name}`, ratio, of: `the same in ${PARTS} parts`, most: PARTS / 4 };
+    yield {
+      name: `growth: ${name}`,
+      ratio: median(ratios),
+      of: `the same in ${PARTS} parts`,
+      most: PARTS / 4,
+    };
   }
 }

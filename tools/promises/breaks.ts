@@ -118,7 +118,7 @@ export const BREAKS: readonly Break[] = [
   {
     invariant: "C1",
     fault: "an early attempt that fails counts as a scheduled one",
-    was: "if (isEarly(item, at)) return retryAfterEarly(result, last_success_at, now);",
+    was: "if (isEarly(item, at)) return retryAfterEarly(result, now);",
     is: "",
     test: "a bad event in the backlog stops nothing",
   },
@@ -239,7 +239,7 @@ export const BREAKS: readonly Break[] = [
   {
     invariant: "U1",
     fault: "the store's version rises while an older release runs",
-    was: "if ((await heartbeatsBefore(this.d.kv, next)).length > 0) return;",
+    was: "if (heartbeats.some(({ value: { store_version = 0 } }) => store_version < next.version)) return;",
     is: "",
     test: "the version rises once the older instance",
   },

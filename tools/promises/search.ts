@@ -1,5 +1,6 @@
 /** Finds the source text and the test of a break by searching the project, so that files may move. */
 import type { Change } from "../copy.ts";
+import { filesIn } from "../test/project_files.ts";
 import type { Break } from "./breaks.ts";
 
 /** The text of each file, by its path in the project. */
@@ -7,22 +8,13 @@ export type Files = ReadonlyMap<string, string>;
 
 /** Not the product: these may quote it. */
 const NOT_SOURCE = /^(tests|tools|bench|examples)\//;
-const SKIPPED_FOLDER = /^(\..*|node_modules|data|dist|coverage)$/;
 
-export const isTestFile = (path: string): boolean => /_test\.tsx?$/.test(path);
+const isTestFile = (path: string): boolean => /_test\.tsx?$/.test(path);
 
 /** Every TypeScript file under `root`. */
-export async function readProject(root: string): Promise<Files> {
-  const files = new Map<string, string>();
-  const walk = async (folder: string): Promise<void> => {
-    for await (const { name, isDirectory } of Deno.readDir(`${root}/${folder}`)) {
-      const path = folder + name;
-      if (isDirectory && !SKIPPED_FOLDER.test(name)) await walk(`${path}/`);
-      else if (/\.tsx?$/.test(name)) files.set(path, await Deno.readTextFile(`${root}/${path}`));
-    }
-  };
-  await walk("");
-  return files;
+export function readProject(root: string): Files {
+  const paths = filesIn(root).filter((path) => /\.tsx?$/.test(path));
+  return new Map(paths.map((path) => [path, Deno.readTextFileSync(`${root}/${path}`)]));
 }
 
 export type Located =

@@ -14,6 +14,7 @@ import { pause } from "../../../tests/support/within.ts";
 import { type Load, loads, type Round } from "./loads.ts";
 import { openService } from "./service.ts";
 import { atMost, verdictOnRatios } from "../../limits.ts";
+import { median, spread } from "../../payload.ts";
 import { countOf, TEXT } from "../../flags.ts";
 
 /** Code that is not compiled yet would make the first calm time slow, and its ratios small. */
@@ -29,11 +30,10 @@ const chosenLoads = (): Load[] =>
 /** The other tenant's times in ms, for each round. */
 type Samples = number[][];
 
-function quantile(values: readonly number[], part: number): number {
+function p99(values: readonly number[]): number {
   if (values.length === 0) throw new Error("Cannot measure: the other tenant has sent no event.");
-  return values.toSorted((a, b) => a - b)[Math.floor(values.length * part)]!;
+  return spread(values).p99;
 }
-const p99 = (values: readonly number[]): number => quantile(values, 0.99);
 const ms = (value: number): string => value.toFixed(2);
 
 /** CPU time that a hypervisor has given to others, in ms. While it grows, every p99 is the machine's own. */
@@ -81,9 +81,9 @@ function report(name: string, maxRatio: number, calm: Samples, loaded: Samples):
     met = verdictOnRatios(atMost(maxRatio), ratios);
   const allCalm = calm.flat(), allLoaded = loaded.flat();
   console.log(
-    `${quantile(ratios, 0.5).toFixed(2)} × calm · ${name} · at most ${maxRatio}: ${met}`,
+    `${median(ratios).toFixed(2)} × calm · ${name} · at most ${maxRatio}: ${met}`,
     `· all ${allLoaded.length} samples: p99 ${ms(p99(allCalm))} → ${ms(p99(allLoaded))} ms,`,
-    `p50 ${ms(quantile(allCalm, 0.5))} → ${ms(quantile(allLoaded, 0.5))} ms`,
+    `p50 ${ms(median(allCalm))} → ${ms(median(allLoaded))} ms`,
   );
   return met !== "NO";
 }
