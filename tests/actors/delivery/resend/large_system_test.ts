@@ -1,4 +1,4 @@
-/** A resend of more stored events than one replay takes. A low `count_limit` makes a few events take the same way. */
+/** A resend of more events than one request queues. A low `count_limit` makes a few events take the same way. */
 import assert from "node:assert/strict";
 import { MAX_QUEUED_EVENTS } from "../../../../actors/delivery/resend/limits.ts";
 import { world } from "../../../support/world.ts";
@@ -24,7 +24,7 @@ Deno.test("resend: one whose events are too many for the row of its progress suc
 
 Deno.test("resend: a large one sends events of every status once, also across a pause, and no later event", () =>
   world(async (w) => {
-    const e = await stage(w), events = [await e.send(150, 200), await e.dead(2), await e.missed(3)];
+    const e = await stage(w), events = [await e.send(400, 200), await e.dead(2), await e.missed(3)];
     await e.send(4, 200, "invoice.paid");
     events.push(await e.send(6, 500));
     await e.patch({ paused: true });
@@ -43,7 +43,7 @@ Deno.test("resend: a large one sends events of every status once, also across a 
     const change = (state: string) =>
       w.done(e.site.ok("PATCH", `${e.path}/recoveries/${recovery_id}`, { state }));
     await change("paused");
-    assert.ok((await e.arrived()).length < 150);
+    assert.ok((await e.arrived()).length < 400);
     await change("running");
     sameEvents(await e.arrived(PAST_RETRY_MS), ...events);
   }));
