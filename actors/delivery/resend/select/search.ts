@@ -11,15 +11,9 @@ import type { StateRead } from "../../model/delivery.ts";
 import type { Target } from "../../model/target.ts";
 import { MAX_QUEUED_EVENTS, MAX_SCANNED } from "../limits.ts";
 import { candidates, type Scan } from "./candidates.ts";
-import {
-  hasAttemptStatus,
-  isInWindow,
-  type Selection,
-  type Standing,
-  standingOf,
-  takesType,
-} from "./selection.ts";
+import { isInWindow, type Selection, type Standing, takesType } from "./selection.ts";
 import { type JudgedEvent, judgeEvents, type SendableDeps } from "./sendable.ts";
+import { hasAttemptStatus, standingOf } from "./standing.ts";
 
 export type SearchDeps = SendableDeps & PendingDeps;
 

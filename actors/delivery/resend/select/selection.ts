@@ -1,9 +1,7 @@
 /** Which events a resend takes. Every route translates its request into a `Selection`. Pure. */
 import { takes } from "../../../../lib/events/match.ts";
 import { type EventKey, ulidTime } from "../../../../lib/ids.ts";
-import type { AttemptStatus, DeliveryState } from "../../../../lib/store/rows/attempts.ts";
-import { hasNoAttempt } from "../../attempts/delivery_state.ts";
-import { type DeliveryFacts, endingOf, isUntried } from "../../history/status.ts";
+import type { AttemptStatus } from "../../../../lib/store/rows/attempts.ts";
 
 /** Where a delivery can stand, and what a resend's response counts that as. */
 export const COUNTED_AS = {
@@ -50,32 +48,13 @@ export interface Selection {
   until?: number | null | undefined;
   /** The window is that of the delivery's attempts instead. */
   by_attempts?: true | undefined;
-  /** See `hasAttemptStatus`. */
+  /** See `hasAttemptStatus` in `standing.ts`. */
   attempts?: AttemptStatus | undefined;
 }
 
 /** Whether these are only undelivered events. Those are found without reading the delivered ones. */
 export const isUndelivered = (standings: readonly Standing[]): boolean =>
   standings.every((standing) => SELECTORS.undelivered.some((one) => one === standing));
-
-/** A delivery of which nothing is on record is called `pending` here, although it may be `unsent`. */
-export function standingOf({ state, missed, last }: DeliveryFacts): Standing {
-  if (missed && (state === null || state.status === "dead")) return "missed";
-  if (state === null || hasNoAttempt(state)) return "pending";
-  if (isUntried(state) || state.status === "failed" && !state.final) return "failing";
-  const ending = endingOf(state, last);
-  if (ending === "delivered" || ending === "cancelled") return ending;
-  if (ending === "skipped_by_code") return "skipped";
-  return state.succeeded || state.final ? "abandoned" : "dead";
-}
-
-/** `dead`: it died and never succeeded. `succeeded`: some attempt did. Any other status is that of the latest attempt. */
-export function hasAttemptStatus(state: DeliveryState | null, status: AttemptStatus): boolean {
-  if (state === null) return false;
-  if (status === "succeeded") return state.succeeded;
-  if (status === "dead") return state.dead && !state.succeeded && state.status !== "skipped";
-  return state.status === status;
-}
 
 export const takesType = ({ types }: Selection, type: string): boolean => !types || takes(types, type);
 
