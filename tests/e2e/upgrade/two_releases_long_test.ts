@@ -176,7 +176,8 @@ for (const { why, first, signal } of RUNS) {
 
     await checkAttempts(store);
     await checkShapes(kv);
-    assert.deepEqual(await oldRowsIn(kv), []);
+    // The earlier release may store a cursor of its own migrations before it has seen their flags.
+    assert.deepEqual((await oldRowsIn(kv)).filter((key) => !key.endsWith("_backfill")), []);
     // The takeover from a killed instance is the one warning that is due.
     const told = signal === "SIGKILL"
       ? now.output.replace(/^.*"event":"jobs_taken_over".*\n/gm, "")
