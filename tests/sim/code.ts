@@ -7,21 +7,23 @@
 import type { EndpointId } from "../../lib/ids.ts";
 import type { CodeResult, Sandbox, Timers } from "../../lib/runtime/ports.ts";
 import { CODE_WAIT_MS } from "../../lib/runtime/sandbox/sandbox.ts";
-import type { AttemptRow } from "../../lib/store/rows/attempts.ts";
+import type { AttemptRow, DeliveryState } from "../../lib/store/rows/attempts.ts";
 import type { EndpointRow } from "../../lib/store/rows/endpoints.ts";
 import {
   codeVersionOf,
+  type OutputSent,
   transformationKeys,
   type TransformationRow,
 } from "../../lib/store/rows/transformations.ts";
 import { type Rollback, saveEntries } from "./checkpoint.ts";
-import type { Changes, Facts } from "./facts.ts";
+import { type Changes, type Facts, FAMILY } from "./facts.ts";
 import { type EventRecord, sameBytes } from "./history.ts";
 import { deliveryName } from "./job_index.ts";
 import type { Rng } from "./rng.ts";
 import type { Tally } from "./tally.ts";
 
 export const OUTPUT = transformationKeys.outputs()[0];
+const SENT = transformationKeys.outputSent({} as never).at(-1);
 const CODE = transformationKeys.transformationsOf("" as EndpointId)[0];
 export const NEVER_FAILS = "nothing";
 export const skipping = (type: string): string => `skip ${type}`;
@@ -51,8 +53,8 @@ export function simSandbox(rng: Rng, timers: Timers, tally: Tally, isCalm: () =>
 export class CodeRules {
   /** By delivery. */
   #bodies = new Map<string, Uint8Array>();
-  /** Outputs that a failover lost. An attempt may already have one. */
-  #lostBodies: [delivery: string, body: Uint8Array][] = [];
+  /** Outputs that a failover lost, or a resend replaced. An attempt may already have one. */
+  #formerBodies: [delivery: string, body: Uint8Array][] = [];
 
   /** Every version of every endpoint's code, by endpoint and version. */
   #codes = new Map<string, string | null>();
@@ -60,6 +62,8 @@ export class CodeRules {
   #decided = new Set<string>();
   /** With the first attempt of the run that recorded it. */
   #skipped = new Map<string, number>();
+  /** The resends of deliveries that had never succeeded, by delivery and first attempt. Only these may replace an output. */
+  #corrections = new Set<string>();
 
   constructor(readonly facts: Facts) {}
 
@@ -68,26 +72,54 @@ export class CodeRules {
     return () => {
       const before = [...this.#bodies];
       rollback();
-      this.#lostBodies.push(...before.filter(([delivery]) => !this.#bodies.has(delivery)));
+      this.#formerBodies.push(...before.filter(([delivery]) => !this.#bodies.has(delivery)));
     };
   }
 
   landed(changes: Changes): void {
+    for (const change of changes) this.#noteCorrection(change);
     for (const { key, before, after } of changes) {
       if (key[0] === CODE && after !== null) {
         this.#codes.set(key.slice(1).join(" "), (after as TransformationRow).code);
       }
       if (key[0] !== OUTPUT || after === null) continue;
       const [, , event, endpoint] = key as string[], delivery = deliveryName(endpoint!, event!);
-      if (before !== null) this.facts.violated("O3", `an output of ${delivery} was written again`);
+      if (before !== null && key[4] !== SENT) {
+        this.facts.violated("O3", `an output of ${delivery} was written again`);
+      }
       const skips = typeof after === "object" && "skipped" in after;
-      if (skips && this.#bodies.has(delivery)) {
+      if (skips && this.#bodies.has(delivery) && !this.#wasCorrected(delivery)) {
         this.facts.violated("O3", `${delivery} is skipped although it has an output`);
       }
       if (skips) this.#decide(delivery, this.#codes.get(`${endpoint} ${String(key[4])}`), event!);
       if (!(after instanceof Uint8Array)) continue;
       this.#bodies.set(delivery, Uint8Array.from([...this.#bodies.get(delivery) ?? [], ...after]));
     }
+  }
+
+  /** O3: the version that is sent changes only with the resend of a delivery that had never succeeded. */
+  #noteCorrection({ key, before, after }: Changes[number]): void {
+    if (after === null) return;
+    if (key[0] === FAMILY.deliveryState) {
+      const { first, succeeded } = after as DeliveryState,
+        delivery = deliveryName(key[1] as string, key[2] as string);
+      if (first > 1 && !succeeded) this.#corrections.add(`${delivery} ${first}`);
+    }
+    if (key[0] !== OUTPUT || key[4] !== SENT || before === null) return;
+    const delivery = deliveryName(key[3] as string, key[2] as string), sent = after as OutputSent;
+    if (
+      !this.#corrections.has(`${delivery} ${sent.since}`) || sent.version === (before as OutputSent).version
+    ) {
+      this.facts.violated("O3", `the output of ${delivery} was replaced without a resend under other code`);
+    }
+    this.facts.d.tally.count("output_replaced");
+    const body = this.#bodies.get(delivery);
+    if (body !== undefined) this.#formerBodies.push([delivery, body]);
+    this.#bodies.delete(delivery);
+  }
+
+  #wasCorrected(delivery: string): boolean {
+    return this.#corrections.values().some((name) => name.startsWith(`${delivery} `));
   }
 
   #decide(delivery: string, code: string | null | undefined, event: string): void {
@@ -132,6 +164,6 @@ export class CodeRules {
 
   #isOutput(body: Uint8Array, delivery: string): boolean {
     return sameBytes(this.#bodies.get(delivery) ?? new Uint8Array(), body) ||
-      this.#lostBodies.some(([name, lost]) => name === delivery && sameBytes(lost, body));
+      this.#formerBodies.some(([name, lost]) => name === delivery && sameBytes(lost, body));
   }
 }

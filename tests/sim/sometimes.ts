@@ -21,7 +21,7 @@ export const SOMETIMES: readonly string[] = [
   ...["blackholed", "disconnected", "lost_events", "liveness_checked", "http_409", "http_503"],
   ...["outbox_failed", "outbox_send_failed", "outbox_requeued", "outbox_lease_expired", "emitted_id_kept"],
   "outbox_turn_extended",
-  ...["code_made", "code_failed", "code_busy", "received_transformed", "ended_skipped"],
+  ...["code_made", "code_failed", "code_busy", "received_transformed", "output_replaced", "ended_skipped"],
   ...["throttled", "throttle_ended", "throttle_lifted", "sent_at_a_slow_rate", "attempt_made_up"],
   ...["bell_dropped", "bell_repeated", "doorbell", "cron_missed", "swept", "moved_to_queue"],
   ...["killed", "stopped", "start_failed", "poisoned"],
