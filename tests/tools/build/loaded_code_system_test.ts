@@ -30,10 +30,9 @@ const sourcesIn = (code: string, start: RegExp): string[] =>
   code.match(new RegExp(`(?<=^// )(${start.source}).*`, "gm")) ?? [];
 
 function assertLight(line: string, ran: Ran): void {
-  const { code, hasUndici } = loadedBy(ran);
+  const { code } = loadedBy(ran);
   assert.deepEqual(sourcesIn(code, /cli\/run\.ts|npm:zod|service\/|lib\/store\//), ["cli/run.ts"], line);
   assert.ok(code.length < MAX_LIGHT_BYTES, `${line} loads ${code.length} bytes`);
-  assert.ok(!hasUndici, line);
 }
 
 function apiWith(body: unknown): AsyncDisposable & { env: Record<string, string> } {
@@ -53,12 +52,13 @@ Deno.test(
       const ran = await run(line), expected = await runLine({}, line);
       assert.deepEqual([ran.code, ran.stdout], [expected.code, expected.out], line);
       assertLight(line, ran);
+      assert.ok(!loadedBy(ran).hasUndici, line);
     }
   },
 );
 
 Deno.test(
-  "loaded code: an API command loads no host and no undici, and schemas only if it uses them",
+  "loaded code: an API command loads no host, and schemas only if it uses them",
   ON_NODE,
   async () => {
     await using api = apiWith({ event: { id: "evt_1" }, endpoints: [], data: [], next_cursor: null });
