@@ -1,6 +1,6 @@
 /** Databases that live as long as one measure, on a PostgreSQL server that others may use, too. */
 import { Connection } from "../lib/postgres/connection.ts";
-import { postgresPorts } from "../runtimes/deno/sockets.ts";
+import { postgresPorts } from "../tests/support/postgres_ports.ts";
 import { PSQL } from "../tests/support/postgres.ts";
 
 /** The settings of a server that is measured. */

@@ -1,7 +1,7 @@
 /** The settings of a Deno process: the defaults on a machine and on Deno Deploy. */
 import { type Hosting, type ParsedConfig, parseSettings } from "../../lib/settings/config.ts";
 import { storage } from "./store/storage.ts";
-import { DEPLOY_APP_NAME, DEPLOY_NAME, DEPLOY_ORG_NAME, readEnv } from "./environment.ts";
+import { DEPLOY_APP_NAME, DEPLOY_NAME, DEPLOY_ORG_NAME } from "./environment.ts";
 
 type Env = Readonly<Record<string, string>>;
 
@@ -25,6 +25,3 @@ export const hosting: Hosting = {
 /** Settings from the environment's text. An empty value counts as not set. @throws ConfigError */
 export const parseConfig = (env: Env): DenoConfig =>
   Object.freeze({ ...parseSettings(env, hosting), onDeploy: isOnDeploy(env) });
-
-/** The settings of this process. @throws ConfigError */
-export const loadConfig = (): DenoConfig => parseConfig(readEnv());

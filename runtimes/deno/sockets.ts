@@ -10,7 +10,7 @@ import {
   type TlsOptions,
   type TlsSocket,
 } from "../../lib/postgres/sockets.ts";
-import { realClock, realNow, realRandom, realTimers } from "../../lib/runtime/ports.ts";
+import { realNow } from "../../lib/runtime/ports.ts";
 import { verifyChain } from "./tls/chain.ts";
 
 export const sockets: Sockets = {
@@ -81,12 +81,3 @@ async function startDenoTls(socket: Socket, options: TlsOptions): Promise<TlsSoc
     },
   };
 }
-
-/** What a `Connection` or a `Relay` needs in a command, outside the service. */
-export const postgresPorts = {
-  timers: realTimers,
-  random: realRandom,
-  clock: realClock,
-  now: realNow,
-  sockets,
-};

@@ -1,6 +1,6 @@
 /** Follows the move by logical replication in docs/operate/move-store.md, between two real servers. */
 import assert from "node:assert/strict";
-import { openStore } from "../../runtimes/deno/store/storage.ts";
+import { openStore } from "../support/deno_store.ts";
 import { expecting, makeApi } from "../e2e/process/support/api.ts";
 import { makePlace, platformKey, startService } from "../e2e/process/support/process.ts";
 import { startReceiver } from "../e2e/process/support/receiver.ts";

@@ -1,6 +1,6 @@
 /** A migration that takes many steps, in real processes: kill -9, and two starts at once. */
 import assert from "node:assert/strict";
-import { openStore } from "../../runtimes/deno/store/storage.ts";
+import { openStore } from "../support/deno_store.ts";
 import { makeApi, makeEndpoint, makeTenant } from "../e2e/process/support/api.ts";
 import { drain } from "../e2e/process/support/drain.ts";
 import { type Env, FIRST_KEY, makePlace, run, spawn, startService } from "../e2e/process/support/process.ts";

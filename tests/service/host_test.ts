@@ -1,7 +1,7 @@
 /** The runtime is a seam: the whole service runs on a host that is not Deno's. */
 import assert from "node:assert/strict";
 import { Webhook } from "standardwebhooks";
-import { readHours } from "../../actors/delivery/stats/stats.ts";
+import { readHours } from "../support/hours.ts";
 import { mintKey } from "../../lib/api_key_text.ts";
 import { realRandom } from "../../lib/runtime/ports.ts";
 import { parseSettings } from "../../lib/settings/config.ts";

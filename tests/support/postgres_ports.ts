@@ -1,4 +1,4 @@
-import { realClock, realRandom, realTimers } from "../../lib/runtime/ports.ts";
+import { realClock, realNow, realRandom, realTimers } from "../../lib/runtime/ports.ts";
 import { sockets as nodeSockets } from "../../runtimes/node/sockets.ts";
 import { importOnDeno, RUNTIME } from "./runtime.ts";
 
@@ -7,4 +7,10 @@ const sockets = RUNTIME === "deno"
   : nodeSockets;
 
 /** What the PostgreSQL client needs, with the sockets of the runtime that this file runs in. */
-export const postgresPorts = { timers: realTimers, random: realRandom, clock: realClock, sockets };
+export const postgresPorts = {
+  timers: realTimers,
+  random: realRandom,
+  clock: realClock,
+  now: realNow,
+  sockets,
+};

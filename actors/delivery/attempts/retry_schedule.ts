@@ -4,9 +4,6 @@ import { SECOND_MS } from "../../../lib/limits.ts";
 import { DEFAULT_SCHEDULE, MAX_DELAY_S, type RetrySchedule } from "../../../lib/retries/schedule.ts";
 import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
 
-/** After attempt k fails by default: `DELAYS_MS[k - 1]`, before jitter. */
-export const DELAYS_MS: readonly number[] = DEFAULT_SCHEDULE.map((seconds) => seconds * SECOND_MS);
-
 /**
  * The schedule in force for an endpoint, or without one the service's. It is asked at each failure, so it may differ from
  * the one that a delivery began with. A delivery that is past its end is dead after that failure.

@@ -180,13 +180,10 @@ export interface Hour extends HourRow {
   hour: number;
 }
 
-/** The last `count` hours of a subject, oldest first, the present one included; hours without an attempt are zeros. */
-export function readHours(kv: Kv, subject: string, now: number, count = 24): Promise<Hour[]> {
-  const until = hourOf(now) + HOUR_MS;
-  return readHoursOfAll(kv, [subject], until - count * HOUR_MS, until);
-}
-
-/** The same for the sum of several subjects, from the hour `from` and before the hour `until`. */
+/**
+ * The sum of several subjects, oldest hour first, from the hour `from` and before the hour `until`. Hours without an
+ * attempt are zeros.
+ */
 export async function readHoursOfAll(
   kv: Kv,
   subjects: readonly string[],

@@ -39,7 +39,7 @@ export function countType(
   if (gaveUp) counts.failed++;
 }
 
-/** Those with the most undelivered events first. @param hours the endpoint's, from `readHours` */
+/** Those with the most undelivered events first. @param hours the endpoint's hours */
 export function resultsByType(
   endpoint: EndpointId,
   hours: readonly HourRow[],

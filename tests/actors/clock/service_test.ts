@@ -4,7 +4,7 @@ import { rewindRows } from "../../../actors/clock/rewind_rows.ts";
 import { retain } from "../../../actors/delivery/retention/retain.ts";
 import { DAY_MS, HOUR_MS, MINUTE_MS } from "../../../lib/limits.ts";
 import { realIds, realRandom } from "../../../lib/runtime/ports.ts";
-import { openStore } from "../../../runtimes/deno/store/storage.ts";
+import { openStore } from "../../support/deno_store.ts";
 import { inFolder } from "../../support/folder.ts";
 import { hosted } from "../../support/hosted.ts";
 import { ManualTime } from "../../support/manual_time.ts";

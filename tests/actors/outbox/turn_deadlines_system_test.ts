@@ -7,7 +7,7 @@ import sql from "../../../lib/postgres/outbox.sql" with { type: "text" };
 import { BackgroundRunner } from "../../../lib/runtime/background/runner.ts";
 import { realClock, realTimers, type Timers } from "../../../lib/runtime/ports.ts";
 import { pause } from "../../../lib/runtime/waits.ts";
-import { postgresPorts } from "../../../runtimes/deno/sockets.ts";
+import { postgresPorts } from "../../support/postgres_ports.ts";
 import { PgBouncer, whyNoPgBouncer } from "../../support/pgbouncer.ts";
 import { eventually, within } from "../../support/within.ts";
 import { drained, emit, outbox, postgres, queueOver } from "./postgres/outbox_world.ts";

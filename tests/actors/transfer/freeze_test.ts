@@ -7,7 +7,7 @@ import { storeKeys } from "../../../lib/store/rows/store.ts";
 import { VERSIONS } from "../../../migrations/versions.ts";
 import { TRANSFER_ROUTES } from "../../../routes/transfer/rows.ts";
 import { denoHost } from "../../../runtimes/deno/host.ts";
-import { openStore } from "../../../runtimes/deno/store/storage.ts";
+import { openStore } from "../../support/deno_store.ts";
 import { createService } from "../../../service/create_service.ts";
 import {
   expecting,

@@ -5,7 +5,7 @@ import { readOutboxAccess } from "../../../lib/postgres/outbox_access.ts";
 import { ulidTime } from "../../../lib/ids.ts";
 import { Connection } from "../../../lib/postgres/connection.ts";
 import { OUTBOX_VERSION } from "../../../lib/postgres/outbox_version.ts";
-import { postgresPorts } from "../../../runtimes/deno/sockets.ts";
+import { postgresPorts } from "../../support/postgres_ports.ts";
 import { releasedSql } from "../../actors/outbox/postgres/released_sql.ts";
 import { expecting, makeApi } from "../../e2e/process/support/api.ts";
 import { FIRST_KEY, makePlace, spawn, startService } from "../../e2e/process/support/process.ts";

@@ -3,7 +3,7 @@
  * themselves (V1). Then every event is accounted for (J1, Q1). Read this first of this folder.
  */
 import { MINUTE_MS } from "../../../lib/limits.ts";
-import { openStore } from "../../../runtimes/deno/store/storage.ts";
+import { openStore } from "../../support/deno_store.ts";
 import { seeded } from "../../support/manual_time.ts";
 import { pause } from "../../support/within.ts";
 import { account } from "./accounting.ts";

@@ -7,7 +7,8 @@ import { endpointKeys } from "../../../lib/store/rows/endpoints.ts";
 import { HOUR_MS } from "../../../lib/limits.ts";
 import { stopOnSignal } from "../../../lib/runtime/process_end.ts";
 import { startServer } from "../../../main.ts";
-import { loadConfig } from "../../../runtimes/deno/config.ts";
+import { parseConfig } from "../../../runtimes/deno/config.ts";
+import { readEnv } from "../../../runtimes/deno/environment.ts";
 import { denoProcess } from "../../../runtimes/deno/process.ts";
 import { type Api, callsOf } from "../../routes/api/support.ts";
 import { type Things, things } from "../../routes/api/things.ts";
@@ -29,7 +30,7 @@ export interface Victim extends Things {
 /** @param report what `GET /stall` answers */
 export async function runVictim(report: () => unknown = () => null): Promise<void> {
   endWithParent();
-  const config = loadConfig(), isStill = Deno.env.has("HOSTILE_STILL_CLOCK");
+  const config = parseConfig(readEnv()), isStill = Deno.env.has("HOSTILE_STILL_CLOCK");
   const pipeline = { ...config.pipeline, ...isStill && STILL_SETTINGS };
   const server = await startServer({ ...config, pipeline }, {
     before(request): Response | Promise<Response> | null {

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { Connection } from "../../../lib/postgres/connection.ts";
 import sql from "../../../lib/postgres/outbox.sql" with { type: "text" };
-import { postgresPorts } from "../../../runtimes/deno/sockets.ts";
+import { postgresPorts } from "../../support/postgres_ports.ts";
 import { PgServer, whyNoPostgres } from "../../support/postgres.ts";
 import { eventually } from "../../support/within.ts";
 import { makeApi, makeEndpoint, makeTenant, TYPE } from "./support/api.ts";

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { dirname } from "node:path";
 import { Connection } from "../../../lib/postgres/connection.ts";
-import { postgresPorts } from "../../../runtimes/deno/sockets.ts";
+import { postgresPorts } from "../../support/postgres_ports.ts";
 import { blocksOf, program, ROOT } from "../../docs/support/blocks.ts";
 import { makePlace } from "../../e2e/process/support/process.ts";
 import { linkProjectInto } from "../../support/clone.ts";

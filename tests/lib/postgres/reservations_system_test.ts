@@ -7,7 +7,7 @@ import { makeCommitter, type Unit } from "../../../lib/store/commit/committer.ts
 import { MAX_RESERVATIONS, RESERVATION_WAIT_MS } from "../../../lib/store/drivers/postgres/reservations.ts";
 import type { Key } from "../../../lib/store/key.ts";
 import { tenantKeys } from "../../../lib/store/rows/tenants.ts";
-import { openStore } from "../../../runtimes/deno/store/storage.ts";
+import { openStore } from "../../support/deno_store.ts";
 import { BadLine } from "../../support/bad_line.ts";
 import { world as ownerWorld } from "../../support/owner_world.ts";
 import { PgBouncer, whyNoPgBouncer } from "../../support/pgbouncer.ts";

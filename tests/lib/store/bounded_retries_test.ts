@@ -8,7 +8,7 @@ import { type Committer, makeCommitter } from "../../../lib/store/commit/committ
 import { Answers } from "../../../lib/store/drivers/answers.ts";
 import { ENDPOINT_CACHE_MS } from "../../../lib/store/rows/endpoints.ts";
 import { StoreError } from "../../../lib/store/faults/store_fault.ts";
-import { openStore } from "../../../runtimes/deno/store/storage.ts";
+import { openStore } from "../../support/deno_store.ts";
 import { ManualTime } from "../../support/manual_time.ts";
 import { pause } from "../../support/within.ts";
 

@@ -4,7 +4,7 @@ import { DAY_MS } from "../../../lib/limits.ts";
 import { overNetwork } from "../../../lib/store/drivers/over_network.ts";
 import { consoleKeys } from "../../../lib/store/rows/console.ts";
 import { storeKeys } from "../../../lib/store/rows/store.ts";
-import { openStore } from "../../../runtimes/deno/store/storage.ts";
+import { openStore } from "../../support/deno_store.ts";
 import { SimStore } from "../../sim/store.ts";
 import { calmKv } from "../../support/sim_kv.ts";
 import { startKvConnect } from "../../support/kv_connect/server.ts";

@@ -1,7 +1,7 @@
 /** The stores that need a native engine or a server. */
 import { Connection } from "../../../lib/postgres/connection.ts";
-import { postgresPorts } from "../../../runtimes/deno/sockets.ts";
-import { openStore } from "../../../runtimes/deno/store/storage.ts";
+import { postgresPorts } from "../../support/postgres_ports.ts";
+import { openStore } from "../../support/deno_store.ts";
 import { whyNotOfficial } from "../../support/kv_connect/official_engine.ts";
 import { PgServer, whyNoPostgres } from "../../support/postgres.ts";
 import { overUrl } from "./conformance/over_url.ts";

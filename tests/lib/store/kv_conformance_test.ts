@@ -1,6 +1,6 @@
 /** The stores that need nothing installed. The simulated one is among them, so that simulations tell the truth about the real ones. */
 import type { Timers } from "../../../lib/runtime/ports.ts";
-import { openStore } from "../../../runtimes/deno/store/storage.ts";
+import { openStore } from "../../support/deno_store.ts";
 import { SimStore } from "../../sim/store.ts";
 import { calmKv } from "../../support/sim_kv.ts";
 import { overUrl } from "./conformance/over_url.ts";

@@ -1,7 +1,7 @@
 /** Which places a store can be opened at, and what each kind of store can do. */
 import assert from "node:assert/strict";
 import { OpenStoreError } from "../../../lib/store/open_store.ts";
-import { driverOf, openStore } from "../../../runtimes/deno/store/storage.ts";
+import { driverOf, openStore } from "../../support/deno_store.ts";
 
 Deno.test("open_store: a path, memory, a URL and the platform's own are told apart", () => {
   const cases: [path: string, name: string, shown: string][] = [

@@ -1,6 +1,6 @@
 /** Two processes write one store file: neither is told that it is locked, and no commit is lost or made twice. */
 import assert from "node:assert/strict";
-import { openStore } from "../../../runtimes/deno/store/storage.ts";
+import { openStore } from "../../support/deno_store.ts";
 import { runProgram } from "../../support/within.ts";
 
 const WRITER = new URL("./patience_writer.ts", import.meta.url);

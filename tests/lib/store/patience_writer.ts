@@ -1,5 +1,5 @@
 /** A process of patience_test.ts: adds to a count, under a check, as often as it was told to. */
-import { openStore } from "../../../runtimes/deno/store/storage.ts";
+import { openStore } from "../../support/deno_store.ts";
 
 const [path, commits] = Deno.args as [string, string];
 const { kv } = await openStore(path);

@@ -5,8 +5,8 @@ import { PooledCalls } from "../../../lib/store/drivers/postgres/pooled_calls.ts
 import { BEGIN_POOLED } from "../../../lib/store/drivers/postgres/statements.ts";
 import type { Key } from "../../../lib/store/key.ts";
 import { storeFault } from "../../../lib/store/faults/store_fault.ts";
-import { postgresPorts } from "../../../runtimes/deno/sockets.ts";
-import { openStore } from "../../../runtimes/deno/store/storage.ts";
+import { postgresPorts } from "../../support/postgres_ports.ts";
+import { openStore } from "../../support/deno_store.ts";
 import { BadLine } from "../../support/bad_line.ts";
 import { PgBouncer, whyNoPgBouncer } from "../../support/pgbouncer.ts";
 import { whyNoPostgres } from "../../support/postgres.ts";

@@ -3,7 +3,8 @@
  * graceful stop keeps the counts.
  */
 import assert from "node:assert/strict";
-import { ALL_ENDPOINTS, readHours, totalOf } from "../../../actors/delivery/stats/stats.ts";
+import { ALL_ENDPOINTS, totalOf } from "../../../actors/delivery/stats/stats.ts";
+import { readHours } from "../../support/hours.ts";
 import { createKey } from "../../../actors/accounts/keys/api_keys.ts";
 import type { Config } from "../../../lib/settings/config.ts";
 import { realIds, realNow, realRandom } from "../../../lib/runtime/ports.ts";

@@ -1,6 +1,7 @@
 /** How the delays of the retry schedule are rounded to whole seconds. */
 import assert from "node:assert/strict";
-import { DELAYS_MS, nextDelayMs } from "../../../../actors/delivery/attempts/retry_schedule.ts";
+import { nextDelayMs } from "../../../../actors/delivery/attempts/retry_schedule.ts";
+import { DEFAULT_SCHEDULE } from "../../../../lib/retries/schedule.ts";
 import { fc, runs } from "../../../support/runs.ts";
 
 Deno.test("j4_retry_schedule: half a second and more goes up, less goes down, before the scale and after it", () => {
@@ -20,8 +21,8 @@ Deno.test("j4_retry_schedule: half a second and more goes up, less goes down, be
 Deno.test("j4_retry_schedule: any jitter is the nearest whole second to the delay it stands for", async () => {
   const unit = fc.double({ min: 0, max: 1, maxExcluded: true, noNaN: true });
   await fc.assert(
-    fc.property(fc.integer({ min: 1, max: DELAYS_MS.length }), unit, (k, unit) => {
-      const exact = DELAYS_MS[k - 1]! * (0.9 + 0.2 * unit);
+    fc.property(fc.integer({ min: 1, max: DEFAULT_SCHEDULE.length }), unit, (k, unit) => {
+      const exact = DEFAULT_SCHEDULE[k - 1]! * 1_000 * (0.9 + 0.2 * unit);
       assert.ok(Math.abs(nextDelayMs(k, unit)! - exact) <= 500.001);
     }),
     runs(500),

@@ -1,7 +1,8 @@
 /** Results by type count deliveries, not attempts, and are bounded in number. */
 import assert from "node:assert/strict";
 import { resultsByType } from "../../../../actors/delivery/stats/type_results.ts";
-import { readHours, Stats } from "../../../../actors/delivery/stats/stats.ts";
+import { Stats } from "../../../../actors/delivery/stats/stats.ts";
+import { readHours } from "../../../support/hours.ts";
 import { MINUTE_MS } from "../../../../lib/limits.ts";
 import { BAD, GOOD, shop, times } from "./support.ts";
 

@@ -3,12 +3,12 @@ import assert from "node:assert/strict";
 import {
   ALL_ENDPOINTS,
   minutesOf,
-  readHours,
   Stats,
   STATS_FLUSH_MS,
   sumHours,
   totalOf,
 } from "../../../../actors/delivery/stats/stats.ts";
+import { readHours } from "../../../support/hours.ts";
 import type { Result } from "../../../../actors/delivery/model/delivery.ts";
 import { bucketOf, countDuration, quantile } from "../../../../lib/histogram.ts";
 import { DEADLINE_MS, HOUR_MS, MINUTE_MS } from "../../../../lib/limits.ts";

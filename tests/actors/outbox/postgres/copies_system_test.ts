@@ -8,7 +8,7 @@ import { installSql } from "../../../../cli/commands/outbox.ts";
 import { RELEASES } from "../../../support/releases.ts";
 import { shownAddress } from "../../../../lib/postgres/address.ts";
 import { pgFaultOf } from "../../../../lib/postgres/faults.ts";
-import { postgresPorts } from "../../../../runtimes/deno/sockets.ts";
+import { postgresPorts } from "../../../support/postgres_ports.ts";
 import { inFolder } from "../../../support/folder.ts";
 import { PgServer } from "../../../support/postgres.ts";
 import { psql } from "../../../support/psql.ts";

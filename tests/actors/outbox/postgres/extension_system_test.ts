@@ -1,7 +1,7 @@
 /** An extended turn takes further commits outside a transaction. It keeps the order, the lock and the lease of any turn. */
 import assert from "node:assert/strict";
 import { TURN_LEASE_MS } from "../../../../actors/outbox/relay/session.ts";
-import { postgresPorts } from "../../../../runtimes/deno/sockets.ts";
+import { postgresPorts } from "../../../support/postgres_ports.ts";
 import { Rng } from "../../../sim/rng.ts";
 import { eventually } from "../../../support/within.ts";
 import { HeldTimers } from "./held_timers.ts";

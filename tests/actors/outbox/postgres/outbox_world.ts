@@ -9,7 +9,7 @@ import { loadEvents } from "../../../../lib/store/events/event_store.ts";
 import { checkReceipt } from "../../../../actors/ingest/receipts.ts";
 import { makeRelayedEvents } from "../../../../actors/ingest/relayed_events.ts";
 import { limiterOf } from "../../../../routes/app.ts";
-import { postgresPorts } from "../../../../runtimes/deno/sockets.ts";
+import { postgresPorts } from "../../../support/postgres_ports.ts";
 import { type Api, withApi } from "../../../routes/api/support.ts";
 import { type PgOptions, PgServer, whyNoPostgres } from "../../../support/postgres.ts";
 import { events } from "../../../support/rows.ts";

@@ -7,7 +7,7 @@ import { checkOutboxVersions } from "../../../../cli/doctor/outbox_versions.ts";
 import type { Connection, PgError } from "../../../../lib/postgres/connection.ts";
 import sql from "../../../../lib/postgres/outbox.sql" with { type: "text" };
 import { readOutboxAccess } from "../../../../lib/postgres/outbox_access.ts";
-import { postgresPorts } from "../../../../runtimes/deno/sockets.ts";
+import { postgresPorts } from "../../../support/postgres_ports.ts";
 import { json, pmail } from "../../../cli/support.ts";
 import { PSQL } from "../../../support/postgres.ts";
 import { runProgram } from "../../../support/within.ts";

@@ -1,7 +1,7 @@
 /** A relay brings events from an application's transactions to the service, whatever becomes of servers and relays. */
 import assert from "node:assert/strict";
 import { realTimers, type Timers } from "../../../../lib/runtime/ports.ts";
-import { postgresPorts } from "../../../../runtimes/deno/sockets.ts";
+import { postgresPorts } from "../../../support/postgres_ports.ts";
 import { PgBouncer, whyNoPgBouncer } from "../../../support/pgbouncer.ts";
 import { eventually, within } from "../../../support/within.ts";
 import { emit, outbox, postgres, type World } from "./outbox_world.ts";

@@ -1,6 +1,6 @@
 /** Turns of a relay: one at a time for each database, and what comes of a service that takes nothing. */
 import assert from "node:assert/strict";
-import { postgresPorts } from "../../../../runtimes/deno/sockets.ts";
+import { postgresPorts } from "../../../support/postgres_ports.ts";
 import { eventually } from "../../../support/within.ts";
 import { emit, outbox, postgres } from "./outbox_world.ts";
 import { SECOND_MS } from "../../../../lib/limits.ts";

@@ -10,7 +10,7 @@ import {
   OUTBOX_VERSION,
   readOutboxVersion,
 } from "../../../../lib/postgres/outbox_version.ts";
-import { postgresPorts } from "../../../../runtimes/deno/sockets.ts";
+import { postgresPorts } from "../../../support/postgres_ports.ts";
 import { pmail } from "../../../cli/support.ts";
 import { eventually } from "../../../support/within.ts";
 import { emit, outbox, postgres, type World } from "./outbox_world.ts";

@@ -4,8 +4,8 @@
  */
 import assert from "node:assert/strict";
 import { Connection } from "../../../../lib/postgres/connection.ts";
-import { postgresPorts } from "../../../../runtimes/deno/sockets.ts";
-import { openStore } from "../../../../runtimes/deno/store/storage.ts";
+import { postgresPorts } from "../../../support/postgres_ports.ts";
+import { openStore } from "../../../support/deno_store.ts";
 import { whyNoPostgres } from "../../../support/postgres.ts";
 import { eventually } from "../../../support/within.ts";
 import { makeApi } from "../support/api.ts";

@@ -4,7 +4,7 @@
  */
 import { Connection, PgError } from "../../../../lib/postgres/connection.ts";
 import outbox from "../../../../lib/postgres/outbox.sql" with { type: "text" };
-import { postgresPorts } from "../../../../runtimes/deno/sockets.ts";
+import { postgresPorts } from "../../../support/postgres_ports.ts";
 import { pause, within } from "../../../support/within.ts";
 
 const CONNECTIONS = 16, OWNERS = 200, TENANTS = 8, AGAIN_MS = 200;

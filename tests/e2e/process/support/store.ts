@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import type { Kv } from "../../../../lib/store/kv.ts";
 import { jobKeys } from "../../../../lib/store/rows/jobs.ts";
-import { openStore } from "../../../../runtimes/deno/store/storage.ts";
+import { openStore } from "../../../support/deno_store.ts";
 import { allAttemptsOf } from "../../../support/rows.ts";
 import { eventually } from "../../../support/within.ts";
 

@@ -1,4 +1,4 @@
-import { openStore } from "../../../../runtimes/deno/store/storage.ts";
+import { openStore } from "../../../support/deno_store.ts";
 import { startKvConnect } from "../../../support/kv_connect/server.ts";
 import type { Subject } from "../kv_conformance.ts";
 

@@ -1,7 +1,7 @@
 /** Reads of a Deno KV file whose rows are damaged at random. Deno KV itself names no key for them. */
 import assert from "node:assert/strict";
 import { reportOnly } from "../../../../lib/store/damage/row_guard.ts";
-import { openStore } from "../../../../runtimes/deno/store/storage.ts";
+import { openStore } from "../../../support/deno_store.ts";
 import { inFolder } from "../../../support/folder.ts";
 import { seeded } from "../../../support/manual_time.ts";
 import { cutInFile } from "./support.ts";

@@ -9,7 +9,7 @@ import type { StorePorts } from "../../../../lib/store/drivers/driver.ts";
 import type { Key } from "../../../../lib/store/key.ts";
 import type { Kv } from "../../../../lib/store/kv.ts";
 import type { OpenedStore } from "../../../../lib/store/open_store.ts";
-import { openStore } from "../../../../runtimes/deno/store/storage.ts";
+import { openStore } from "../../../support/deno_store.ts";
 import { whyNoPgBouncer } from "../../../support/pgbouncer.ts";
 import { whyNoPostgres } from "../../../support/postgres.ts";
 import { postgresPorts } from "../../../support/postgres_ports.ts";

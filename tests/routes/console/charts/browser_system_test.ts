@@ -4,7 +4,7 @@ import { faults, type Look, withPage } from "../browser/page.ts";
 import { inBrowser, signIn } from "../browser/support.ts";
 import { eventually } from "../../../support/within.ts";
 import { barsOf, record } from "./support.ts";
-import { readHours } from "../../../../actors/delivery/stats/stats.ts";
+import { readHours } from "../../../support/hours.ts";
 
 const LOOKS: Look[] = Deno.env.get("SCREENSHOTS") === "1"
   ? [["light", 1280], ["dark", 1280], ["light", 390], ["dark", 390]]

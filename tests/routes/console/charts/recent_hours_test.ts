@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
-import { hourOf, readHours } from "../../../../actors/delivery/stats/stats.ts";
+import { hourOf } from "../../../../actors/delivery/stats/stats.ts";
+import { readHours } from "../../../support/hours.ts";
 import type { EndpointId } from "../../../../lib/ids.ts";
 import { HOUR_MS, MINUTE_MS } from "../../../../lib/limits.ts";
 import { consoleKeys } from "../../../../lib/store/rows/console.ts";

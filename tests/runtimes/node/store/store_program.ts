@@ -5,7 +5,7 @@ import { dump } from "../../../support/snapshots/dump.ts";
 
 type Opener = typeof import("./open.ts");
 const { openStore } = RUNTIME === "deno"
-  ? await importOnDeno<Opener>("runtimes/deno/store/storage.ts")
+  ? await importOnDeno<Opener>("tests/support/deno_store.ts")
   : await import("./open.ts");
 
 const [mode, path, count] = process.argv.slice(2);

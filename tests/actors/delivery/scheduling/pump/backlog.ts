@@ -16,7 +16,7 @@ import { type DeliverItem, jobKeys } from "../../../../../lib/store/rows/jobs.ts
 import { tenantKeys, type TenantRow } from "../../../../../lib/store/rows/tenants.ts";
 import { classifyResponse } from "../../../../../lib/http/outcome.ts";
 import { PIPELINE_DEFAULTS } from "../../../../../lib/settings/pipeline.ts";
-import { openStore } from "../../../../../runtimes/deno/store/storage.ts";
+import { openStore } from "../../../../support/deno_store.ts";
 import { cpuGuard } from "../../../../../runtimes/shared/cpu_guard.ts";
 import { allAttemptsOf } from "../../../../support/rows.ts";
 import { watch } from "../../../../support/watched_kv.ts";

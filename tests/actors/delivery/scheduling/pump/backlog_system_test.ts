@@ -4,7 +4,7 @@
  */
 import assert from "node:assert/strict";
 import { eventually, PATIENCE_MS } from "../../../../support/within.ts";
-import { DELAYS_MS } from "../../../../../actors/delivery/attempts/retry_schedule.ts";
+import { DEFAULT_SCHEDULE } from "../../../../../lib/retries/schedule.ts";
 import { type Backlog, MAX_IN_FLIGHT, openBacklog } from "./backlog.ts";
 
 const FULL = Deno.env.get("STORM") === "full";
@@ -72,7 +72,7 @@ const ENDPOINTS = FULL ? 10_000 : 1_000;
 
 Deno.test(`outage: ${ENDPOINTS} endpoints that fail together are retried spread out, within the concurrency`, async () => {
   const retryScale = FULL ? 1 : 0.05;
-  const firstDelay = (share: number) => share * DELAYS_MS[0]! * retryScale;
+  const firstDelay = (share: number) => share * DEFAULT_SCHEDULE[0]! * 1_000 * retryScale;
   await using b = await openBacklog(
     ENDPOINTS,
     (endpoint) => ({ ms: 10, status: b.sent.get(endpoint) === 1 ? 503 : 204 }),

@@ -2,7 +2,8 @@
 import assert from "node:assert/strict";
 import { listResolved } from "../../../../../actors/delivery/endpoints/resolved_incidents.ts";
 import { redrive } from "../../../../../actors/delivery/resend/redrive/redrive.ts";
-import { readHours, totalOf } from "../../../../../actors/delivery/stats/stats.ts";
+import { totalOf } from "../../../../../actors/delivery/stats/stats.ts";
+import { readHours } from "../../../../support/hours.ts";
 import { readCoverage, readVolume } from "../../../../../actors/delivery/stats/usage/read.ts";
 import { platformEvent, platformEventWrites } from "../../../../../actors/outbox/platform/platform_event.ts";
 import { DAY_MS, MINUTE_MS } from "../../../../../lib/limits.ts";
