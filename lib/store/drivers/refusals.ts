@@ -1,6 +1,8 @@
 /** What Deno KV refuses, in its words. `tests/lib/store/kv_conformance_test.ts` holds it to the real store. */
 import { DAY_MS } from "../../limits.ts";
+import type { KvKey } from "../key.ts";
 import { MAX_VALUE_BYTES } from "../kv.ts";
+import { encodeKey } from "./key_bytes.ts";
 
 const MAX_KEY_BYTES = 2_048;
 const MAX_MUTATIONS = 1_000;
@@ -51,6 +53,13 @@ export function refuseKey(encoded: string, access: "read" | "write"): void {
   if (access === "write" && encoded === "") throw new TypeError("key cannot be empty");
   const max = access === "write" ? MAX_KEY_BYTES : MAX_KEY_BYTES + 1;
   if (encoded.length > max) throw new TypeError(`Key too large for ${access} (max ${max} bytes)`);
+}
+
+/** Encodes a key, and checks the limit on a read. @throws TypeError */
+export function encodeForRead(key: KvKey): string {
+  const encoded = encodeKey(key);
+  refuseKey(encoded, "read");
+  return encoded;
 }
 
 export function refuseValue(bytes: number, what = "Value too large"): void {

@@ -5,8 +5,8 @@
 import { Buffer } from "node:buffer";
 import { resolve } from "node:path";
 import { type Random, realNow, realTimers } from "../../../lib/runtime/ports.ts";
-import { boundsOf, decodeKey, encodeKey } from "../../../lib/store/drivers/key_bytes.ts";
-import { refuseKey, refuseKeys } from "../../../lib/store/drivers/refusals.ts";
+import { boundsOf, decodeKey } from "../../../lib/store/drivers/key_bytes.ts";
+import { encodeForRead, refuseKey, refuseKeys } from "../../../lib/store/drivers/refusals.ts";
 import { deserializeValue } from "../../../lib/store/drivers/v8_values.ts";
 import type { KvKey } from "../../../lib/store/key.ts";
 import type {
@@ -92,14 +92,14 @@ export class SqliteKv implements Kv {
   }
 
   async get<T>(key: KvKey): Promise<KvEntryMaybe<T>> {
-    const [row] = await this.#reads.read({ keys: [keyToRead(key)] });
+    const [row] = await this.#reads.read({ keys: [encodeForRead(key)] });
     return entryOf(key, row!);
   }
 
   // deno-lint-ignore no-explicit-any -- a mapped tuple type, which `map` cannot express
   async getMany(keys: readonly KvKey[]): Promise<any> {
     refuseKeys(keys.length);
-    const rows = await this.#reads.read({ keys: keys.map(keyToRead) });
+    const rows = await this.#reads.read({ keys: keys.map(encodeForRead) });
     return rows.map((row, i) => entryOf(keys[i]!, row));
   }
 
@@ -130,7 +130,7 @@ export class SqliteKv implements Kv {
 
   /** Each call of the thread is one short transaction, so commits go on in between. */
   async scrub(keys: readonly KvKey[]): Promise<void> {
-    const left = this.path === IN_MEMORY ? [] : keys.map(keyToRead).sort();
+    const left = this.path === IN_MEMORY ? [] : keys.map(encodeForRead).sort();
     while (left.length > 0) left.splice(0, await this.writer.call("scrub", left));
   }
 
@@ -156,12 +156,6 @@ export class SqliteKv implements Kv {
 function checkCount(name: string, count: number): void {
   if (Number.isInteger(count) && count > 0) return;
   throw new Error(`${name} must be a positive integer: received ${count}`);
-}
-
-function keyToRead(key: KvKey): string {
-  const encoded = encodeKey(key);
-  refuseKey(encoded, "read");
-  return encoded;
 }
 
 const bufferOf = (bytes: Uint8Array): Buffer => Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);

@@ -9,10 +9,10 @@ import { pause } from "../../../lib/runtime/waits.ts";
 import type { StorePorts } from "../../../lib/store/drivers/driver.ts";
 import { boundsOf, decodeKey, encodeKey } from "../../../lib/store/drivers/key_bytes.ts";
 import {
+  encodeForRead,
   type Mutated,
   refuse,
   refuseExpiry,
-  refuseKey,
   refuseKeys,
 } from "../../../lib/store/drivers/refusals.ts";
 import { fromTaggedJson, toTaggedJson } from "../../../lib/store/drivers/tagged_json.ts";
@@ -105,8 +105,7 @@ export class ObjectKv implements Kv {
   }
 
   #read<T>(key: KvKey): KvEntryMaybe<T> {
-    const encoded = encodeKey(key);
-    refuseKey(encoded, "read");
+    const encoded = encodeForRead(key);
     const row = this.#open().get(encoded);
     this.#readBytes += ROW_COST_BYTES + (row?.bytes ?? 0);
     return entryOf(key, row);

@@ -5,8 +5,8 @@
  */
 import type { KvKey } from "../../key.ts";
 import type { Atomic, Kv, KvEntry, KvEntryMaybe, KvListOptions, KvListSelector, Reserved } from "../../kv.ts";
-import { boundsOf, decodeKey, encodeKey } from "../key_bytes.ts";
-import { refuseKey, refuseKeys } from "../refusals.ts";
+import { boundsOf, decodeKey } from "../key_bytes.ts";
+import { encodeForRead, refuseKeys } from "../refusals.ts";
 import { Operation, type OperationDeps } from "./commit/operation.ts";
 import type { Pool } from "./pool.ts";
 import type { ServerClock } from "./clock.ts";
@@ -73,12 +73,6 @@ export class PgKv implements Kv {
     const { reservations, readers, writers, bells, expiry, time } = this.d;
     for (const part of [reservations, readers, writers, bells, expiry, time]) part?.close();
   }
-}
-
-function encodeForRead(key: KvKey): string {
-  const encoded = encodeKey(key);
-  refuseKey(encoded, "read");
-  return encoded;
 }
 
 const entryOf = <T>(key: KvKey, row: Row | undefined): KvEntryMaybe<T> =>
