@@ -10,22 +10,17 @@ import { createService, type Service, type ServiceOptions } from "./service/crea
 import type { Host } from "./service/host.ts";
 import { runService } from "./service/run_service.ts";
 
-export interface Server extends Service {
-  readonly onDeploy: boolean;
-}
-
 export interface ServerOptions extends ServiceOptions {
   /** Capabilities that take the place of Deno's own: `{ resolver }`. */
   host?: Partial<Host>;
 }
 
 /** Starts everything and listens on `PM_HOST:PM_PORT` (0: any free port). */
-export async function startServer(
+export function startServer(
   parsed: ParsedConfig & Partial<DenoConfig>,
   options: ServerOptions = {},
-): Promise<Server> {
-  const service = await createService({ ...denoHost(parsed), ...options.host }, parsed, options);
-  return Object.assign(service, { onDeploy: parsed.onDeploy ?? false });
+): Promise<Service> {
+  return createService({ ...denoHost(parsed), ...options.host }, parsed, options);
 }
 
 // At the top level, with nothing awaited before it: Deno Deploy reads the cron's schedule before anything runs.

@@ -11,7 +11,7 @@ import type { OwnerKindParts } from "./outbox/owner_kind.ts";
 import { platformTypes } from "./outbox/platform/platform_types.ts";
 
 /** An application's own things have the types that it registers, and nothing happens to them by time alone. */
-const customKind: OwnerKindParts = { title: "Own types", types: [], chores: {} };
+const customKind: OwnerKindParts = { types: [], chores: {} };
 
 export const OWNER_KINDS: Record<OwnerKind, OwnerKindParts> = {
   mailbox: mailboxKind,

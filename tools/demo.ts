@@ -11,7 +11,8 @@ import { MAX_BATCH_EVENTS } from "../actors/outbox/custom_owner.ts";
 import { realIds, realNow } from "../lib/runtime/ports.ts";
 import { refuseStart } from "../lib/runtime/process_end.ts";
 import { MINUTE_MS, SECOND_MS } from "../lib/limits.ts";
-import { type Server, startServer } from "../main.ts";
+import { startServer } from "../main.ts";
+import type { Service } from "../service/create_service.ts";
 import { parseConfig } from "../runtimes/deno/config.ts";
 import { denoProcess, endProcess } from "../runtimes/deno/process.ts";
 import { aligned, type Endpoint, report, type StoredEvent } from "./demo/report.ts";
@@ -33,7 +34,7 @@ type Json = any;
 type Send = (method: string, path: string, body?: BodyInit, type?: string) => Promise<string>;
 
 /** The API over its socket, with a key as `pylota-webhooks keys create` makes it. */
-async function api(server: Server): Promise<Send> {
+async function api(server: Service): Promise<Send> {
   const { services } = server;
   const { secret } = await createKey(
     { ...services, pepper: services.config.keyPepper, mode: services.config.keyMode, ids: realIds() },

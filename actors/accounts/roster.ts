@@ -39,7 +39,6 @@ export interface ListedEndpoint {
   description: string | null;
   external_id?: string | undefined;
   svix_id?: string | undefined;
-  enabled: boolean;
 }
 
 /** So many tenants and so many endpoints are read at the most. */
@@ -66,7 +65,7 @@ async function readRoster(kv: Kv, limit: number): Promise<Roster> {
   let read = 0;
   for await (const { value } of kv.list({ prefix: endpointKeys.endpoints() }, newest)) {
     read++;
-    const { id, tenant_id: tenant, partner_id, description, enabled, external_id, svix_id } = value;
+    const { id, tenant_id: tenant, partner_id, description, external_id, svix_id } = value;
     if (tenant !== null && !partners.has(tenant) && tenants.length < limit) continue; // being deleted
     const partner = partner_id ?? (tenant === null ? null : partners.get(tenant) ?? null);
     if (value.deleted_at !== null) {
@@ -79,7 +78,6 @@ async function readRoster(kv: Kv, limit: number): Promise<Roster> {
       partner,
       url: maskedUrl(value),
       description,
-      enabled,
       ...external_id && { external_id },
       ...svix_id && { svix_id },
     });

@@ -11,8 +11,6 @@ import { type Catalogue, isReserved } from "./catalogue.ts";
 import { MAX_EXAMPLE_BYTES, MAX_SCHEMA_BYTES } from "./documented.ts";
 import type { TypeLabels } from "./labels.ts";
 
-export { MAX_EXAMPLE_BYTES, MAX_SCHEMA_BYTES };
-
 /** Types that one scope may register. */
 export const MAX_CUSTOM_TYPES = 1_000;
 export const MAX_DESCRIPTION_CHARS = 8_000;

@@ -80,17 +80,17 @@ export async function typeAmong(
   return null;
 }
 
-/** All types that a scope sees, by name from the last. Only those before the name `to`, if there is one. */
+/** All types that a scope sees, by name from the last. */
 export async function* typesSeen(
   d: ListDeps,
   scope: Scope,
-  to?: string,
 ): AsyncGenerator<{ id: string; value: ListedType }> {
-  yield* typesOf(d, await sourcesOf(d.kv, scope), to);
+  yield* typesOf(d, await sourcesOf(d.kv, scope));
 }
 
 /**
  * The same for the types of these scopes. Of one name, the type of the earlier scope counts.
+ * @param to only the types before this name
  * @param ascending by name from the first, and only those after the name `to`
  */
 export async function* typesOf(

@@ -3,7 +3,7 @@ import type { EndpointId, EventKey } from "../../lib/ids.ts";
 import type { Kv } from "../../lib/store/kv.ts";
 import type { AttemptRow } from "../../lib/store/rows/attempts.ts";
 import type { IncidentRow } from "../../lib/store/rows/incidents.ts";
-import { newestAttempts, readAttempts } from "../delivery/attempts/attempt_store.ts";
+import { attemptsIn, readAttempts } from "../delivery/attempts/attempt_store.ts";
 import { readState } from "../delivery/attempts/delivery_state.ts";
 import { hasFailed } from "./trouble.ts";
 
@@ -19,7 +19,7 @@ export async function lastFailure(
   const event = (incident?.types[0] ?? incident?.share)?.event;
   if (event !== undefined) return await failureOfEvent(kv, endpoint, event);
   let read = 0;
-  for await (const { value } of newestAttempts(kv, endpoint)) {
+  for await (const value of attemptsIn(kv, endpoint, { reverse: true })) {
     if (hasFailed(value)) return value;
     if (++read === MAX_ATTEMPTS_READ) break;
   }

@@ -91,8 +91,6 @@ interface Carried {
   tail: Promise<unknown>;
 }
 
-export type Outbox = ReturnType<typeof makeOutbox>;
-
 export function makeOutbox(deps: OutboxDeps) {
   const { kv, now, ids, catalogue, stringify = JSON.stringify } = deps;
   const jobs = makeJobs({ now, ulid: ids.ulid, instance: WRITER, shards: SHARDS, doorbell: false });

@@ -22,10 +22,7 @@ import { allowsVersion, FORMAT_11 } from "../../lib/store/versions/formats.ts";
 import { requireRepeat } from "./repeats.ts";
 import { aboutOf, storedEventOf } from "./stored_event.ts";
 
-export interface Written {
-  write: Write & { op: "set" | "delete" };
-  bytes: number;
-}
+export type Written = Write & { op: "set" | "delete" };
 
 /** The event that an owner has under an id. */
 interface First {
@@ -76,7 +73,7 @@ export class Draft implements Tx {
     const name = nameOf(key);
     const written = this.writes.get(name) ?? this.turn.written(name);
     if (written !== undefined) {
-      return written.write.op === "set" ? structuredClone(written.write.value) as T : null;
+      return written.op === "set" ? structuredClone(written.value) as T : null;
     }
     // A copy. A command that runs again must not see what its first run did to the value.
     return structuredClone(await this.turn.read(key, name)) as T | null;
@@ -102,12 +99,12 @@ export class Draft implements Tx {
     this.#put({ op: "delete", key }, 0);
   }
 
-  #put(write: Written["write"], bytes: number): void {
+  #put(write: Written, bytes: number): void {
     invariant(this.turn.mayWrite(write.key), "O2 (an owner's state is written by its own turns)");
     const ofKey = keyBytes(write.key);
     this.bytes += bytes + ofKey;
     this.keyBytes += ofKey;
-    this.writes.set(nameOf(write.key), { write, bytes });
+    this.writes.set(nameOf(write.key), write);
   }
 
   async append(event: NewEvent): Promise<Appended> {
@@ -177,7 +174,7 @@ export class Draft implements Tx {
     const key = eventKeys.eventAlias(id, this.owner);
     if (!this.turn.counts) return await this.get(key);
     const written = this.writes.get(nameOf(key)) ?? this.turn.written(nameOf(key));
-    if (written?.write.op === "set") return written.write.value as EventAlias;
+    if (written?.op === "set") return written.value as EventAlias;
     return (await this.turn.deps.kv.get(key)).value;
   }
 

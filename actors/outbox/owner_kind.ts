@@ -8,8 +8,6 @@ import type { EventType } from "../event_types/catalogue.ts";
 import type { Owners } from "./owner.ts";
 
 export interface OwnerKindParts {
-  /** The heading over its event types, where people choose among them. */
-  title: string;
   /** The built-in types of its events. Only `custom` owners append others, which tenants register. */
   types: readonly EventType[];
   /** What time does to its owners. Each chore runs every minute. Its name says which one failed. */

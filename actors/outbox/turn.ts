@@ -147,7 +147,7 @@ export class Turn {
       checks.unshift({ key, versionstamp: this.meta.versionstamp });
       writes.push(setRow(key, this.seq), ...this.lines);
     }
-    for (const { write } of this.#writes.values()) writes.push(write);
+    for (const write of this.#writes.values()) writes.push(write);
     for (const write of this.#fresh) writes.push(write);
     // For the events it carries the commit also gets their index and a Fanout job: `combine` in delivery/flow.ts.
     return { checks, writes, carry: this.#events, tenant: this.owner.tenant };

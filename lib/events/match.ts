@@ -6,8 +6,6 @@
 import type { EndpointId, EventSource, IdentityId, PartnerId, SourceId, TenantId } from "../ids.ts";
 import { isFamily } from "./type_names.ts";
 
-export { isFamily };
-
 /** Events about an endpoint. It never receives them itself, and their deliveries never cause another one. */
 export const ENDPOINT_EVENTS: ReadonlySet<string> = new Set([
   "webhook.disabled",

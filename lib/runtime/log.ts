@@ -40,7 +40,6 @@ const FIELDS = {
   tenant_id: ID,
   partner_id: ID,
   job_id: ID,
-  dlq_id: ID,
   instance: ID,
   // codes
   code: CODE,
@@ -83,7 +82,6 @@ const FIELDS = {
   throws: NUMBER,
   ms: NUMBER,
   age_ms: NUMBER,
-  delay_ms: NUMBER,
   port: NUMBER,
   shard: NUMBER,
   version: NUMBER,

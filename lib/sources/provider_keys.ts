@@ -10,8 +10,6 @@ import {
   type Verdict,
 } from "./signature_scheme.ts";
 
-export { TOLERANCE_MS } from "./signature_scheme.ts";
-
 /** Whether verifying needs `Received.document`. */
 export const readsFields = ({ signatures }: Provider): boolean =>
   signatures.some(({ header, sentAt }) => isField(header) || sentAt);

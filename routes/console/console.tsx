@@ -167,7 +167,7 @@ class ConsoleRequest {
     const isClientGone = this.c.env?.isGone;
     const api = makeApiClient({ rows, services, limiter, key: visitor.key, requestId, isClientGone });
     const context = { url, mount, cookies, query: url.searchParams, form, services, csrf: this.csrf };
-    return await row.handler({ ...context, params, visitor, requestId, now: services.now(), api });
+    return await row.handler({ ...context, params, visitor, now: services.now(), api });
   }
 
   async #form(method: string, expected: string | null, most: number): Promise<URLSearchParams> {

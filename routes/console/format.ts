@@ -3,7 +3,7 @@ import { DAY_MS, HOUR_MS, MINUTE_MS, SECOND_MS } from "../../lib/limits.ts";
 import { viewerZone } from "./time/viewer_zone.ts";
 import { wallClock } from "./time/zone.ts";
 
-export { fromInputTime, inputTime, toInputTime } from "./time/input.ts";
+export { fromInputTime, toInputTime } from "./time/input.ts";
 
 const wall = (ms: number): Date => wallClock(ms, viewerZone());
 

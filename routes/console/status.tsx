@@ -11,9 +11,7 @@ export const EndpointBadge = (
 
 /** `204`, `503`, or why there was no answer: `timeout`, `no connection` */
 export const outcomeText = (
-  { status, http_status, error, cause }:
-    & Pick<Delivery, "http_status" | "error" | "cause">
-    & Partial<Pick<Delivery, "status">>,
+  { status, http_status, error, cause }: Delivery,
 ): string =>
   status === "skipped"
     ? "skipped by the code"

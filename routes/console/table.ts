@@ -4,7 +4,6 @@
  * the API's own rows (`api.ts`). So permissions and reach are those of the API.
  */
 import type { PortalFeature } from "../../lib/portal_features.ts";
-import type { Id } from "../../lib/ids.ts";
 import type { PortalOptionsRow, SessionRow } from "../../lib/store/rows/console.ts";
 import { MAX_TYPE_NAME_CHARS } from "../../lib/events/type_names.ts";
 import type { KeyRow, Permission } from "../../lib/store/rows/control.ts";
@@ -48,7 +47,6 @@ export interface ConsoleContext extends RequestContext {
   /** Parameters of the path, well-formed. */
   params: Record<string, string>;
   visitor: Visitor;
-  requestId: Id<"request">;
   now: number;
   api: ApiClient;
 }

@@ -30,8 +30,6 @@ export interface OtlpSettings {
 const SIGNALS: readonly Signal[] = ["traces", "metrics", "logs"];
 const MAX_TIMER_MS = 2 ** 31 - 1;
 
-export const wantsExport = (env: Env): boolean => new Variables(env).enableExport();
-
 /** Null: no export is configured. */
 export function otlpSettings(env: Env): OtlpSettings | null {
   const variables = new Variables(env);

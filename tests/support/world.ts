@@ -6,7 +6,8 @@
 import assert from "node:assert/strict";
 import { createEndpoint } from "../../actors/accounts/endpoints/endpoints.ts";
 import type { Appended, NewEvent } from "../../actors/outbox/owner.ts";
-import { createPartner, createTenant, type PolicyPatch } from "../../actors/accounts/tenants/tenancy.ts";
+import { createPartner, createTenant } from "../../actors/accounts/tenants/tenancy.ts";
+import type { PolicyPatch } from "../../actors/accounts/tenants/policy.ts";
 import { makeIds as defaultIds, type PartnerId } from "../../lib/ids.ts";
 import type { EndpointRow } from "../../lib/store/rows/endpoints.ts";
 import type { OwnerRef } from "../../lib/store/rows/owners.ts";

@@ -11,7 +11,7 @@ import {
   withUrlAs,
 } from "../../../lib/store/rows/endpoints.ts";
 import type { Scope } from "../../../lib/store/rows/tenants.ts";
-import { newestAttempts } from "../../delivery/attempts/attempt_store.ts";
+import { attemptsIn } from "../../delivery/attempts/attempt_store.ts";
 import { type EffectiveEndpoint, withPolicy } from "../../delivery/model/endpoint_policy.ts";
 import type { StatusFacts } from "../../delivery/endpoints/status.ts";
 import { type SelectedEndpoint, withStatusFacts, withTenantAndHealth } from "./status_facts.ts";
@@ -36,7 +36,7 @@ function masked(row: EffectiveEndpoint): EffectiveEndpoint {
 
 async function onlySkips(kv: Kv, row: EndpointRow, health: HealthRow | null): Promise<boolean> {
   if (row.transformation === undefined || health?.last_success_at) return false;
-  for await (const { value } of newestAttempts(kv, row.id)) return value.status === "skipped";
+  for await (const value of attemptsIn(kv, row.id, { reverse: true })) return value.status === "skipped";
   return false;
 }
 

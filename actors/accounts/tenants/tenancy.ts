@@ -29,18 +29,9 @@ import { builtInUseWrites, takenNames } from "../../event_types/built_in_names.t
 import { partnerChanges, tenantChanges } from "../model/audit_fields.ts";
 import { refuseTwin } from "./imports/twins.ts";
 import { claimNames, namesakesOf, releaseExternalId, taken } from "./claim_names.ts";
-import {
-  changedFields,
-  DEFAULT_POLICY,
-  newPolicy,
-  patchedPolicy,
-  type PolicyPatch,
-  startingPolicy,
-} from "./policy.ts";
+import { changedFields, newPolicy, patchedPolicy, type PolicyPatch, startingPolicy } from "./policy.ts";
 import type { KeyRow } from "../../../lib/store/rows/control.ts";
 import { checkInternalTargets } from "./internal_targets.ts";
-
-export { DEFAULT_POLICY, type PolicyPatch };
 
 export interface TenancyDeps extends AuditedDeps {
   /** `retention.events_days` of a new tenant. Absent: that of `DEFAULT_POLICY`. */

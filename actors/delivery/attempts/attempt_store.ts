@@ -70,12 +70,6 @@ export function attemptsIn(kv: Kv, endpoint: EndpointId, range: Range = {}): Asy
   return entriesIn(kv, blocks, range);
 }
 
-/** The source of a list of them, newest first (`routes/server/cursor.ts`). */
-export async function* newestAttempts(kv: Kv, endpoint: EndpointId, bounds: Range = {}) {
-  const range = { ...bounds, reverse: true };
-  for await (const value of attemptsIn(kv, endpoint, range)) yield { id: value.id, value };
-}
-
 /** Attempts by id, in order; null for one that is not there. */
 export async function readAttempts(
   kv: Kv,

@@ -73,11 +73,6 @@ export class MissingFormRecorder {
       if (!missing.unused) this.#buffer.add({ event, missing }, MISSING_FORMS_FLUSH_MS);
     }
   }
-
-  /** Writes what this instance has seen. Never rejects. */
-  flush(): Promise<void> {
-    return this.#buffer.flush();
-  }
 }
 
 function noteSent({ sentAt }: Sightings, { type, partner, at }: StoredEvent, version: string): void {

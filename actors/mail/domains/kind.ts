@@ -8,7 +8,6 @@ import { advanceDueDomains } from "./domains.ts";
 import { domainTypes } from "./types.ts";
 
 export const domainKind: OwnerKindParts = {
-  title: "Domains",
   types: domainTypes,
   chores: { domains: (d) => advanceDueDomains({ ...d, now: d.horizon }) },
 };

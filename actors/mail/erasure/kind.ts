@@ -9,7 +9,6 @@ import { runDueRequests } from "./requests.ts";
 import { requestTypes } from "./types.ts";
 
 export const requestKind: OwnerKindParts = {
-  title: "Jobs",
   types: requestTypes,
   chores: { jobs: runDueRequests },
 };

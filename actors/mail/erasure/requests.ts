@@ -30,7 +30,6 @@ import type { Owners, Tx } from "../../outbox/owner.ts";
 import type { ChoreDeps } from "../../outbox/owner_kind.ts";
 import { skipDamaged } from "../../../lib/store/damage/damaged_row.ts";
 
-export type { RequestDeps } from "./store.ts";
 export { readRequest } from "./store.ts";
 
 export interface ErasureRequest {

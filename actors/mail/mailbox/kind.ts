@@ -8,7 +8,6 @@ import { retireDueAddresses } from "./addresses.ts";
 import { mailboxTypes } from "./payloads/mailbox.ts";
 
 export const mailboxKind: OwnerKindParts = {
-  title: "Mail and identities",
   types: mailboxTypes,
   chores: { addresses: (d) => retireDueAddresses({ ...d, now: d.horizon }) },
 };

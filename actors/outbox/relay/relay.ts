@@ -24,7 +24,7 @@ import { UNREAD } from "./state.ts";
 import { type Found, LOOK_SHARE, Turns } from "./turns.ts";
 import { answered, ServiceFailure, TURN_DEADLINE_MS, TurnOverrun } from "./deadlines.ts";
 
-export { isPassing, type Refusal, refusalThere } from "./events.ts";
+export { isPassing, type Refusal } from "./events.ts";
 export type { OutboxState } from "./outboxes.ts";
 
 export interface RelayDeps extends RelayService, ConnectDeps {

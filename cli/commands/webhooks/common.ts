@@ -49,8 +49,8 @@ export async function endpointPath(line: Line, name: string = line.args[0]!): Pr
 }
 
 /** The same for a command that only reads, and shows no secret. @throws Refused */
-export const endpointToRead = async (line: Line, name: string = line.args[0]!): Promise<string> =>
-  `/v1/webhooks/${(await findEndpoint(line, name)).id}`;
+export const endpointToRead = async (line: Line): Promise<string> =>
+  `/v1/webhooks/${(await findEndpoint(line, line.args[0]!)).id}`;
 
 /** An id is not looked up, so its tenant stays unknown. */
 async function findEndpoint(line: Line, name: string): Promise<{ id: string; tenant_id?: string | null }> {

@@ -42,12 +42,10 @@ export interface GuardedHttpDeps {
 }
 
 /**
- * Verdict on a URL at create or update. `resolved` tells what DNS said: `public` (or let in), `none` (no such name yet) or `unknown` (no
- * answer in time). The last two are no refusal here, because every attempt judges again.
+ * Verdict on a URL at create or update. A name that does not exist yet, or that DNS does not resolve in time, is no
+ * refusal here, because every attempt judges again.
  */
-export type CheckVerdict =
-  | { ok: true; url: URL; resolved: "public" | "none" | "unknown" | "allowed"; internal?: true }
-  | { ok: false; rule: string; message: string; wayOut: string };
+export type CheckVerdict = { ok: true } | { ok: false; rule: string; message: string; wayOut: string };
 
 export interface GuardedHttp {
   /** One attempt, within the longer of `timeoutMs` and `DEADLINE_MS`, beside what `wanted` takes. Rejects only if `wanted` does. */
@@ -134,15 +132,13 @@ export function makeGuardedHttp(deps: GuardedHttpDeps): GuardedHttp {
       });
       if (!verdict.ok) return refused(verdict);
       const { url, allowed } = verdict;
-      if (allowed) return { ok: true, url, resolved: "allowed" };
-      if (dialer.resolvesNames) return { ok: true, url, resolved: "unknown" };
+      if (allowed || dialer.resolvesNames) return { ok: true };
       const answer = await lookUp(url.hostname, DNS_CHECK_MS, route?.deps ?? d);
-      const accepted = { ok: true, url, ...route && { internal: true } as const } as const;
-      if (answer.kind !== "answers") return { ...accepted, resolved: "unknown" };
+      if (answer.kind !== "answers") return { ok: true };
       const all = [...answer.a, ...answer.aaaa];
-      if (all.length === 0) return { ...accepted, resolved: "none" };
+      if (all.length === 0) return { ok: true };
       const addresses = route?.deps.judgeInternal?.(url, all) ?? judgeAnswers(all, letIn);
-      return addresses.ok ? { ...accepted, resolved: "public" } : refused(addresses);
+      return addresses.ok ? { ok: true } : refused(addresses);
     },
     hasInternalTargets: internal !== null,
     isInternalTarget,

@@ -40,7 +40,6 @@ export async function addUp(
   row: UsageRow | null,
   windowMs: number,
   now: number,
-  rows = ROWS,
 ): Promise<AddedUp> {
   // A row from a clock that was ahead would hide all new events, so the count begins again.
   if (row !== null && ulidTime(row.upto) > now) row = null;
@@ -55,7 +54,7 @@ export async function addUp(
   const partMs = Math.max(windowMs, now - (parts[0]?.[0] ?? now)) / PARTS;
   let read = 0;
   for await (const { position, value } of rowsIn(kv, family, { from, to: settled })) {
-    if (read++ === rows) return { row: { upto: position, parts }, complete: false };
+    if (read++ === ROWS) return { row: { upto: position, parts }, complete: false };
     const at = ulidTime(position),
       bytes = await bytesIn(kv, position as EventKey, value),
       part = parts.at(-1);

@@ -24,7 +24,6 @@ export type StoreSchema = z.infer<typeof storeSchema>;
 
 /** A store that stands still for an export. `schema` is restored when it is thawed. */
 const freeze = z.object({ state: z.literal("frozen"), id: z.string(), schema: storeSchema });
-export type Freeze = z.infer<typeof freeze>;
 
 /** An import under way. `actors/transfer/import.ts` explains its phases. */
 const storeImport = z.object({

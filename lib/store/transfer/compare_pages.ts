@@ -3,9 +3,10 @@ import { isDeepStrictEqual } from "node:util";
 import { encodeKey } from "../drivers/key_bytes.ts";
 import { type Page, type PageRow, unpackKey } from "./page.ts";
 
-/** The two stores are not the same after the copy. `family`: of the first row that differs. */
+/** The two stores are not the same after the copy. */
 export class CopyDiffersError extends Error {
-  constructor(readonly family: string) {
+  /** @param family of the first row that differs */
+  constructor(family: string) {
     super(`A row of "${family}" is not the same in both stores`);
   }
 }

@@ -6,9 +6,6 @@ import { instantOf, wallClock, type Zone, zoneNamed } from "./zone.ts";
 /** The hidden field that names the zone in which a form was filled in. */
 export const ZONE_FIELD = "tz";
 
-/** `2026-10-09T12:00`: the value of a field. */
-export const inputTime = (ms: number): string => wallClock(ms, viewerZone()).toISOString().slice(0, 16);
-
 /** A time without an offset is on the zone's wall clock. A bare date is 00:00 UTC, as in the API. */
 export function parseInputTime(
   text: string,

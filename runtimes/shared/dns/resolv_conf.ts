@@ -81,21 +81,21 @@ export function parseServer(text: string): NameServer {
 }
 
 /** The configuration in force. A change of the file is noticed within a second. Never throws. */
-export function systemConfig(path = "/etc/resolv.conf"): () => DnsConfig {
+export function systemConfig(): () => DnsConfig {
   let config: DnsConfig, readAt = -Infinity;
   return () => {
     const now = realClock();
-    if (now - readAt >= REREAD_MS) [config, readAt] = [readConfig(path), now];
+    if (now - readAt >= REREAD_MS) [config, readAt] = [readConfig(), now];
     return config;
   };
 }
 
-function readConfig(path: string): DnsConfig {
+function readConfig(): DnsConfig {
   try {
     const listed = process.platform === "win32" ? getServers() : [];
     return listed.length > 0
       ? configOf(listed.map(parseServer))
-      : parseResolvConf(readFileSync(path, "utf8"));
+      : parseResolvConf(readFileSync("/etc/resolv.conf", "utf8"));
   } catch (error) {
     return byDefault(
       (error as { code?: unknown }).code === "ENOENT" ? "resolv_conf_missing" : "resolv_conf_unreadable",

@@ -37,8 +37,6 @@ const DNS_DIAGNOSIS_MS = 4_250;
 invariant(DNS_TIMEOUT_MS + DNS_DIAGNOSIS_MS < MAX_LOOKUP_MS, "D4");
 invariant(DNS_RECHECK_MS + DNS_PROBE_MS < DNS_DIAGNOSIS_MS, "D4 (no name is charged without a probe)");
 
-export type { RecordType };
-
 /**
  * One query of the runtime's resolver, for a rooted name. An empty list is NXDOMAIN or NODATA. Null is a response without
  * records whose code is another, or unknown. Without a response within `ms` it rejects with an error named `TimedOut`.

@@ -49,7 +49,7 @@ async function setting(body: (s: Setting) => Promise<void>): Promise<void> {
     ids,
     random: realRandom,
     sealer,
-    guard: { check: (url) => Promise.resolve({ ok: true, url: new URL(url), resolved: "public" }) },
+    guard: { check: () => Promise.resolve({ ok: true }) },
     catalogue,
     mail: { inUse: () => Promise.resolve(true), isType: () => true },
     eventTypes: { names: () => Promise.resolve(new Set()), registered: () => Promise.resolve(new Set()) },

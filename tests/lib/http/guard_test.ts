@@ -230,13 +230,12 @@ test("check: a name that does not resolve yet, or DNS out of reach, leaves it to
   };
   const of = async (answers: Setup["answers"]) => {
     const verdict = await (await resolved(answers)).verdict;
-    return verdict.ok ? verdict.resolved : verdict.rule;
+    return verdict.ok ? "accepted" : verdict.rule;
   };
-  assert.equal(await of(undefined), "public");
-  assert.equal(await of(() => ({ a: [], aaaa: [] })), "none");
-  assert.equal(await of(() => Promise.reject(new DnsFailure("ours", "x"))), "unknown");
+  assert.equal(await of(undefined), "accepted");
+  assert.equal(await of(() => ({ a: [], aaaa: [] })), "accepted");
+  assert.equal(await of(() => Promise.reject(new DnsFailure("ours", "x"))), "accepted");
   const { verdict, timers } = await resolved(() => new Promise(() => {}));
   timers.advance(1);
-  const late = await verdict;
-  assert.equal(late.ok && late.resolved, "unknown");
+  assert.deepEqual(await verdict, { ok: true });
 });

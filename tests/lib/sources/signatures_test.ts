@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { createHmac, generateKeyPairSync } from "node:crypto";
 import { newSource } from "../../../actors/accounts/sources/input.ts";
-import { TOLERANCE_MS } from "../../../lib/sources/provider_keys.ts";
+import { TOLERANCE_MS } from "../../../lib/sources/signature_scheme.ts";
 import { PROVIDER_NAMES } from "../../../lib/sources/providers.ts";
 import { SignatureTemplate } from "../../../lib/sources/signature_template.ts";
 import { fc } from "../../support/runs.ts";

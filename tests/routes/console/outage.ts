@@ -50,7 +50,7 @@ export async function seedOutage(services: Services): Promise<Outage> {
   const put = (key: Deno.KvKey, value: unknown) => kv.atomic().set(key, value).commit();
   const eventAt = (at: number) => ulidFrom(at, services.random.bytes(10)) as EventKey;
   const guard = {
-    check: (url: string) => Promise.resolve({ ok: true, url: new URL(url), resolved: "public" }),
+    check: () => Promise.resolve({ ok: true }),
   };
   const tenant = async (slug: string, name: string) =>
     (await createTenant(services, { slug, name, partner: null }, null)).id;

@@ -50,7 +50,7 @@ export async function seed(services: Services, random = 11): Promise<Seeded> {
     ...services,
     // Names are not looked up here: the hosts are not ours.
     guard: {
-      check: (url) => Promise.resolve({ ok: true, url: new URL(url), resolved: "public" }),
+      check: () => Promise.resolve({ ok: true }),
     },
   };
   const partner = await createPartner(services, "Nordlicht Resale", null);

@@ -4,7 +4,6 @@ import {
   attemptsIn,
   attemptWrite,
   eventsOfRow,
-  newestAttempts,
   readAttempts,
 } from "../../../../actors/delivery/attempts/attempt_store.ts";
 import { firstWrites, markOf, readFirsts } from "../../../../actors/delivery/attempts/first_attempts.ts";
@@ -161,7 +160,7 @@ Deno.test("blocks: each fits a value, however different its attempts are", async
     if (one.op === "set" && typeof one.value === "string") assert.ok(2 * one.value.length < MAX_VALUE_BYTES);
   }
   await write(kv, writes);
-  const newest = await Array.fromAsync(newestAttempts(kv, ENDPOINT));
+  const newest = await Array.fromAsync(attemptsIn(kv, ENDPOINT, { reverse: true }));
   assert.deepEqual(newest.map(({ id }) => id), rows.map(({ id }) => id).sort().reverse());
   const told = await readFirsts(kv, ENDPOINT, rows.map(({ event }) => event));
   assert.equal(told.ids.size, 250);

@@ -1,10 +1,6 @@
 /** How an endpoint's attempts are read back, in each form that some release stored them in. */
 import assert from "node:assert/strict";
-import {
-  attemptsIn,
-  newestAttempts,
-  readAttempts,
-} from "../../../../actors/delivery/attempts/attempt_store.ts";
+import { attemptsIn, readAttempts } from "../../../../actors/delivery/attempts/attempt_store.ts";
 import { readStates } from "../../../../actors/delivery/attempts/delivery_state.ts";
 import { retain } from "../../../../actors/delivery/retention/retain.ts";
 import { type AttemptId, type EventId, type EventKey, firstAttemptId } from "../../../../lib/ids.ts";
@@ -77,7 +73,7 @@ Deno.test("upgrade: attempts that shared a row are listed among the others, in a
     for (const to of bounds) {
       const wanted = ROWS.filter(({ id }) => (from ?? "") <= id && (to === undefined || id < to));
       assert.deepEqual(await Array.fromAsync(attemptsIn(kv, ENDPOINT, { from, to })), wanted);
-      const newest = await Array.fromAsync(newestAttempts(kv, ENDPOINT, { from, to }), ({ value }) => value);
+      const newest = await Array.fromAsync(attemptsIn(kv, ENDPOINT, { from, to, reverse: true }));
       assert.deepEqual(newest, wanted.toReversed());
     }
   }

@@ -1,6 +1,6 @@
 /** A running world with its API, a tenant and a portal. */
 import assert from "node:assert/strict";
-import type { PolicyPatch } from "../../../../actors/accounts/tenants/tenancy.ts";
+import type { PolicyPatch } from "../../../../actors/accounts/tenants/policy.ts";
 import { makeTelemetry } from "../../../../lib/runtime/telemetry.ts";
 import { callsOf, type Json, serve } from "../../../routes/api/support.ts";
 import { Visitor } from "../../../routes/console/support.ts";

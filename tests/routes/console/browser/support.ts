@@ -5,7 +5,8 @@ import { createKey } from "../../../../actors/accounts/keys/api_keys.ts";
 import type { Config } from "../../../../lib/settings/config.ts";
 import { realClock, realIds, realNow, realRandom } from "../../../../lib/runtime/ports.ts";
 import { permission } from "../../../../lib/store/rows/control.ts";
-import { type Server, startServer } from "../../../../main.ts";
+import { startServer } from "../../../../main.ts";
+import type { Service } from "../../../../service/create_service.ts";
 import { MINUTE_MS } from "../../../../lib/limits.ts";
 import { parseConfig } from "../../../../runtimes/deno/config.ts";
 import { seed, type Seeded } from "../seed.ts";
@@ -18,7 +19,7 @@ export { HAS_CHROMIUM, launch, signIn } from "./chromium.ts";
 const ARTIFACTS = new URL("../../../artifacts/", import.meta.url);
 
 export interface Served {
-  server: Server;
+  server: Service;
   origin: string;
   key: string;
   seeded: Seeded;
