@@ -1,6 +1,6 @@
 /** The audit log over time: the service's own changes, a tenant's deletion, and the rows of earlier releases. */
 import assert from "node:assert/strict";
-import { MINUTE_MS, SECOND_MS } from "../../../lib/limits.ts";
+import { SECOND_MS } from "../../../lib/limits.ts";
 import { controlKeys } from "../../../lib/store/rows/control.ts";
 import { storeKeys } from "../../../lib/store/rows/store.ts";
 import { tenantKeys } from "../../../lib/store/rows/tenants.ts";

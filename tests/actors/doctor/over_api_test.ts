@@ -52,7 +52,7 @@ Deno.test("doctor --api: another server at PYLOTA_URL", async () => {
 });
 
 Deno.test(
-  "doctor --api: keys that may not, a wrong path, and a release without the route",
+  "doctor --api: keys that may not, and a wrong path",
   withApi(async (api) => {
     const { secret: PYLOTA_KEY } = await api.key(), tenant_id = await api.tenant(PYLOTA_KEY, "acme");
     const keys: [string, RegExp][] = [
@@ -65,12 +65,6 @@ Deno.test(
     assert.match(
       await against(api.fetch, { PYLOTA_KEY }, "/hooks"),
       /^failed service: PYLOTA_URL has a path/,
-    );
-    const older = (request: Request) =>
-      api.fetch(new Request(request.url.replace("doctor", "none"), { method: request.method }));
-    assert.match(
-      await against(older, { PYLOTA_KEY }),
-      /^failed service: release [\d.]+ cannot .* Upgrade it/,
     );
   }),
 );

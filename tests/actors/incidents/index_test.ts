@@ -6,7 +6,6 @@ import { HOUR_MS, MINUTE_MS } from "../../../lib/limits.ts";
 import { storeKeys } from "../../../lib/store/rows/store.ts";
 import { troubleKeys } from "../../../lib/store/rows/troubles.ts";
 import { migrateStore } from "../../support/migrations.ts";
-import { makeIsolate } from "../../support/isolate.ts";
 import { World, world } from "../../support/world.ts";
 import { DOWN, failingTenant, operatorOf, readsOf, rowsOf } from "./support.ts";
 import { openMemoryStore } from "../../support/memory_store.ts";
