@@ -128,6 +128,6 @@ export const maskedHeaders = (row: HeaderSources): EndpointHeaders =>
     (row.header_names ?? []).filter((name) => isSent(row, name)).map((name) => [name, "***"]),
   );
 
-/** The names that release 0.2.0 or earlier stored and that are denied now. They stay stored, and are not sent. */
+/** Stored names that are denied today. They stay stored, and are not sent. */
 export const headersNotSent = (row: HeaderSources): string[] =>
   (row.header_names ?? []).filter((name) => !isSent(row, name));

@@ -4,9 +4,11 @@
  * - `effects`: the clock, randomness and timers are touched in `lib/runtime/ports.ts` alone, the network in `runtimes/`.
  * - `keys`: keys of the store are built in `lib/store/rows/` alone.
  * - `store`, `needs` (`routes_rule.ts`): routes call actors, and state which services they use.
+ * - `releases` (`releases_rule.ts`): only `migrations/` names a release.
  * - `runtime` (`runtime_rule.ts`): code above the host uses no API of one runtime.
  */
 import { pathOf } from "./project_path.ts";
+import { releases } from "./releases_rule.ts";
 import { needs, store } from "./routes_rule.ts";
 import { runtime } from "./runtime_rule.ts";
 
@@ -160,5 +162,8 @@ const keys: Deno.lint.Rule = {
   },
 };
 
-const plugin: Deno.lint.Plugin = { name: "layers", rules: { effects, keys, needs, runtime, store } };
+const plugin: Deno.lint.Plugin = {
+  name: "layers",
+  rules: { effects, keys, needs, releases, runtime, store },
+};
 export default plugin;

@@ -72,7 +72,7 @@ const SDK_NAMES = new Map<string, string>([
   ["bucketkeyenabled", `${ENCRYPTION}-bucket-key-enabled`],
 ]);
 
-/** A customer's key cannot be saved, but release 0.12.0 may have stored one. It must never become metadata. */
+/** A customer's key cannot be saved, but a stored endpoint may have one. It must never become metadata. */
 const isOption = (name: string): boolean => OPTIONS.has(name) || name.startsWith(CUSTOMER_KEY);
 
 const metadataKey = (name: string): string => name.startsWith(METADATA) ? name.slice(METADATA.length) : name;
