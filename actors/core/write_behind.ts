@@ -58,9 +58,8 @@ export class WriteBehind<Item, Value, K = void> {
 
   /** @param delayMs the write begins after this time at the latest */
   add(item: Item, delayMs: number, key: K): void {
-    const held = this.#held.get(key) ?? {};
+    const held = this.#held.getOrInsert(key, {});
     held.buffer = this.rules.merge(held.buffer, item);
-    this.#held.set(key, held);
     this.#task.wakeAfter(delayMs, key);
   }
 

@@ -91,9 +91,7 @@ class FindingSample {
 
   add(findings: readonly Finding[]): void {
     for (const finding of findings) {
-      const name = `${finding.check} ${finding.status}`,
-        group = this.#groups.get(name) ?? { first: [], more: 0 };
-      this.#groups.set(name, group);
+      const group = this.#groups.getOrInsert(`${finding.check} ${finding.status}`, { first: [], more: 0 });
       if (group.first.length < DOCTOR_LIMITS.findingsPerCheck) group.first.push(finding);
       else group.more++;
     }

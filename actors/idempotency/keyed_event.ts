@@ -38,11 +38,8 @@ interface Shared {
 }
 const SHARED = new WeakMap<Owners, Shared>();
 
-function sharedBy({ owners }: IdempotencyDeps): Shared {
-  let shared = SHARED.get(owners);
-  if (shared === undefined) SHARED.set(owners, shared = { running: new KeyedMutex(), repeatedAt: -Infinity });
-  return shared;
-}
+const sharedBy = ({ owners }: IdempotencyDeps): Shared =>
+  SHARED.getOrInsertComputed(owners, () => ({ running: new KeyedMutex(), repeatedAt: -Infinity }));
 
 /** Runs `work` after the earlier work of this instance under the same key. */
 export const oneAtATime = <T>(

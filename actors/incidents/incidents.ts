@@ -105,8 +105,7 @@ const TENANT_KEPT_MS = 2 * SECOND_MS, WIDE_KEPT_MS = 10 * SECOND_MS;
 export async function nowOf(s: IncidentDeps, place: Scoped, fresh = false): Promise<Now> {
   const own = await tenantEndpoints(s.kv, place);
   const backlog = await s.backlog.read(own ?? undefined);
-  let places = known.get(backlog);
-  if (places === undefined) known.set(backlog, places = new Map());
+  const places = known.getOrInsertComputed(backlog, () => new Map());
   const name = scopeName(place.scope), kept = fresh ? undefined : places.get(name);
   if (kept !== undefined && (kept.until === Infinity || isUnexpired(kept.until, s.now(), WIDE_KEPT_MS))) {
     return await kept.now;

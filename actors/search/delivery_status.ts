@@ -47,9 +47,7 @@ export async function deliveriesOf(
   for (const [i, event] of events.entries()) {
     for (const target of candidates[i]!) {
       if (!isVisible(key, target.row) || !mayHaveReceived(target.row, event)) continue;
-      const group = byEndpoint.get(target.row.id) ?? { target, events: [] };
-      byEndpoint.set(target.row.id, group);
-      group.events.push(event);
+      byEndpoint.getOrInsert(target.row.id, { target, events: [] }).events.push(event);
     }
   }
   const groups = [...byEndpoint.values()], name = [...byEndpoint.keys()].sort().join();

@@ -10,8 +10,7 @@ export class QuotaTotals {
   add(path: string, quotas: readonly Quota[]): FieldError[] {
     const faults = new Map<string, FieldError>();
     for (const { subject, used, limit, member } of quotas) {
-      const added = (this.#added.get(subject) ?? new Set()).add(member), total = used + added.size;
-      this.#added.set(subject, added);
+      const total = used + this.#added.getOrInsert(subject, new Set()).add(member).size;
       if (total <= limit) continue;
       faults.set(subject, { path, message: `would make ${total} ${subject}, and the limit is ${limit}` });
     }

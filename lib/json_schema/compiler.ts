@@ -135,15 +135,12 @@ export class Compiler implements Site {
       this.#findings.refuse(place, `must ${verb} a schema: an object or a boolean`);
       return NOTHING;
     }
-    let node = this.#nodes.get(sub);
-    if (node === undefined) this.#nodes.set(sub, node = new Node());
-    return node;
+    return this.#nodes.getOrInsertComputed(sub, () => new Node());
   }
 
   matcherOf(source: string, at: string): Matcher {
     if (!this.#patterns.has(source)) this.#patternChars += source.length;
-    const slot = this.#patterns.get(source) ?? { schema: this.schema, at, pattern: null };
-    this.#patterns.set(source, slot);
+    const slot = this.#patterns.getOrInsert(source, { schema: this.schema, at, pattern: null });
     return (text, run) => slot.pattern!.test(text, (steps) => spend(run, steps), run.bound);
   }
 

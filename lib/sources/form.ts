@@ -51,8 +51,7 @@ export function* decodeForm(body: Uint8Array, contentType: string = ""): Generat
     if (field.length === 0) continue;
     const equals = field.indexOf(EQUALS), split = equals === -1 ? field.length : equals;
     const name = decoder.decode(yield* unescaped(field.subarray(0, split)));
-    if (!fields.has(name)) fields.set(name, []);
-    fields.get(name)!.push(decoder.decode(yield* unescaped(field.subarray(split + 1))));
+    fields.getOrInsert(name, []).push(decoder.decode(yield* unescaped(field.subarray(split + 1))));
     yield;
   }
   return fields;

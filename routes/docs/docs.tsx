@@ -102,8 +102,7 @@ const HTML = "text/html; charset=utf-8", MARKDOWN = "text/markdown; charset=utf-
 
 /** Makes an answer when it is first asked for, and keeps it as long as its site. */
 async function once({ kept }: Site, path: string, make: () => Promise<Kept>): Promise<Reply> {
-  let made = kept.get(path);
-  if (made === undefined) kept.set(path, made = loadOnce(make));
+  const made = kept.getOrInsertComputed(path, () => loadOnce(make));
   return { kept: await made() };
 }
 

@@ -5,11 +5,8 @@ import { closeSync, openSync, readFileSync } from "node:fs";
 const limits = new Map<number, number>();
 
 /** For `Host.descriptorLimit`. */
-export function descriptorLimit(enough: number): number {
-  const limit = limits.get(enough) ?? statedLimit() ?? probeLimit(enough) ?? enough;
-  limits.set(enough, limit);
-  return limit;
-}
+export const descriptorLimit = (enough: number): number =>
+  limits.getOrInsertComputed(enough, () => statedLimit() ?? probeLimit(enough) ?? enough);
 
 /** Whether the process can open so many more files now. */
 export const canOpen = (files: number): boolean => probeLimit(files) === null;

@@ -13,7 +13,5 @@ export const textsOf = (env: Readonly<Record<string, unknown>>): Record<string, 
 const cleaned = new WeakMap<Env, Record<string, string>>();
 
 /** One setting as the service reads it, but unchecked. Null: it is not set, or empty. */
-export function variableOf(env: Env, name: string): string | null {
-  if (!cleaned.has(env)) cleaned.set(env, cleanEnvironment(textsOf(env)));
-  return cleaned.get(env)![name] || null;
-}
+export const variableOf = (env: Env, name: string): string | null =>
+  cleaned.getOrInsertComputed(env, () => cleanEnvironment(textsOf(env)))[name] || null;

@@ -19,14 +19,11 @@ const MAX_SEARCHED = 100;
 /** The directory keeps its rows, so a hash is computed once for many attempts. */
 const hashes = new WeakMap<EndpointRow, string>();
 
-export function urlHashOf(endpoint: EndpointRow): string {
-  let hash = hashes.get(endpoint);
-  if (hash === undefined) {
-    hash = digest("sha256", maskedUrl(endpoint), "base64url").slice(0, HASH_CHARS);
-    hashes.set(endpoint, hash);
-  }
-  return hash;
-}
+export const urlHashOf = (endpoint: EndpointRow): string =>
+  hashes.getOrInsertComputed(
+    endpoint,
+    () => digest("sha256", maskedUrl(endpoint), "base64url").slice(0, HASH_CHARS),
+  );
 
 /** For the commit that changes an endpoint. */
 export async function pastUrlWrites(kv: Kv, old: EndpointRow, row: EndpointRow): Promise<Write[]> {

@@ -163,10 +163,7 @@ export class EndpointChanges {
   }
 
   #tenantOf(row: EndpointRow): Promise<TenantRow | null> {
-    if (!this.#tenants.has(row.tenant_id)) {
-      this.#tenants.set(row.tenant_id, tenantOfEndpoint(this.d.kv, row));
-    }
-    return this.#tenants.get(row.tenant_id)!;
+    return this.#tenants.getOrInsertComputed(row.tenant_id, () => tenantOfEndpoint(this.d.kv, row));
   }
 
   #tell({ target: { row, partner }, attempt }: Attempted, type: string, data: unknown): void {

@@ -26,8 +26,7 @@ export class FanOutSplit {
     let deliveries = 0;
     // An ordered endpoint's line also records the events that it does not receive.
     for (const { row } of targets) if (row.ordering || byRules(event, row) === null) deliveries++;
-    const whose = shareKeyOfEvent(event), parts = this.#parts.get(whose) ?? [];
-    this.#parts.set(whose, parts);
+    const parts = this.#parts.getOrInsert(shareKeyOfEvent(event), []);
     let last = parts.at(-1);
     if (last === undefined || last.deliveries + deliveries > MAX_DELIVERIES_PER_FANOUT) {
       parts.push(last = { events: [], deliveries: 0 });

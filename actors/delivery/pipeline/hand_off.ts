@@ -57,9 +57,7 @@ export class HandOff {
       if (mayBeHot && this.d.memory.has(whose)) hot.push(event);
       else {
         const row = left.has(whose) || left.size < MAX_OWN_ROWS ? whose : MIXED_SHARE;
-        const others = left.get(row);
-        if (others === undefined) left.set(row, [event]);
-        else others.push(event);
+        left.getOrInsert(row, []).push(event);
       }
     }
     const parts = [...left].map(([whose, events]) => this.#leave(whose, events));

@@ -267,8 +267,7 @@ export class RecordCommit {
     const isBare = row.status === "succeeded" && row.exchange === undefined;
     if (isBare && (named || item.attempt === 1 && onlyReplaysInterfere(delivery))) {
       // Such a first attempt is the delivery's state itself: it needs no state row.
-      let firsts = this.#firsts.get(endpoint);
-      if (firsts === undefined) this.#firsts.set(endpoint, firsts = { named: [], late: [] });
+      const firsts = this.#firsts.getOrInsert(endpoint, { named: [], late: [] });
       (named ? firsts.named : firsts.late).push(row);
     } else {
       const before = delivery.state?.row ?? null;

@@ -116,11 +116,8 @@ export async function countBacklog(
   { only, jobs, family: rows }: BacklogRows = rowsOfAll(kv),
 ): Promise<Backlog> {
   const endpoints = new Map<EndpointId, EndpointBacklog>();
-  const of = (endpoint: EndpointId): EndpointBacklog => {
-    let found = endpoints.get(endpoint);
-    if (found === undefined) endpoints.set(endpoint, found = { ...NOTHING });
-    return found;
-  };
+  const of = (endpoint: EndpointId): EndpointBacklog =>
+    endpoints.getOrInsertComputed(endpoint, () => ({ ...NOTHING }));
   const unrouted: Backlog["unrouted"] = { events: 0, oldest_at: null };
   const superseded = new Set<string>();
   for await (const { key: [, ...name] } of rows(recoveryKeys.allSuperseded())) {
@@ -183,8 +180,7 @@ export async function countBacklog(
     if (head === null) continue;
     if (!first) head.behind++;
     if (head.behind !== (head.stopped ? 0 : 1)) continue; // each is noted once
-    const found = lines.get(endpoint) ?? { owners: 0, stopped: 0, heads: [] };
-    lines.set(endpoint, found);
+    const found = lines.getOrInsert(endpoint, { owners: 0, stopped: 0, heads: [] });
     found.owners++;
     if (head.stopped) found.stopped++;
     if (found.heads.push(head) === 2 * MAX_HEADS) keepFirst(found.heads);
@@ -219,8 +215,7 @@ function addType(
   endpoint: EndpointId,
   type: string,
 ): void {
-  let counts = types.get(endpoint);
-  if (counts === undefined) types.set(endpoint, counts = new Map());
+  const counts = types.getOrInsertComputed(endpoint, () => new Map());
   const name = counts.size < MAX_TYPES || counts.has(type) ? type : null;
   counts.set(name, (counts.get(name) ?? 0) + 1);
 }

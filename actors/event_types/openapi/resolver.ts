@@ -57,12 +57,10 @@ export class Resolver {
   }
 
   #withId(from: Place, address: string): Place | undefined {
-    const { document } = from;
-    let identified = this.#ids.get(document);
-    if (identified === undefined) {
-      identified = Array.from(document.descendants().filter((place) => place.text("$id") !== undefined));
-      this.#ids.set(document, identified);
-    }
+    const identified = this.#ids.getOrInsertComputed(
+      from.document,
+      (document) => Array.from(document.descendants().filter((place) => place.text("$id") !== undefined)),
+    );
     const uri = URL.parse(address, baseUri(from))?.href;
     return identified.find((place) => place.text("$id") === address || baseUri(place) === uri);
   }

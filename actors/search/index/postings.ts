@@ -61,16 +61,12 @@ export function termOf(seed: number, name: string): Term {
 export function poster(seed: number): (event: ScopedEvent) => Posted {
   const types = new Map<string, Term>(), tags = new Map<string | null, string>();
   return ({ key, tenant, partner, names: { type, owner } }) => {
-    const scope = tenant ?? partner;
-    if (!types.has(type)) types.set(type, termOf(seed, type));
-    if (!tags.has(scope)) {
-      tags.set(
-        scope,
-        digits(hash(seed, partner ?? ""), PARTNER_CHARS) + digits(hash(seed, tenant ?? ""), TENANT_CHARS),
-      );
-    }
-    const terms = owner === "" ? [types.get(type)!] : [types.get(type)!, termOf(seed, owner)];
-    return { key, tag: tags.get(scope)!, terms };
+    const typeTerm = types.getOrInsertComputed(type, () => termOf(seed, type));
+    const tag = tags.getOrInsertComputed(
+      tenant ?? partner,
+      () => digits(hash(seed, partner ?? ""), PARTNER_CHARS) + digits(hash(seed, tenant ?? ""), TENANT_CHARS),
+    );
+    return { key, tag, terms: owner === "" ? [typeTerm] : [typeTerm, termOf(seed, owner)] };
   };
 }
 

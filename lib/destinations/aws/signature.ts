@@ -20,8 +20,7 @@ export async function signedHeaders(
   credentials: Credentials,
   at: number,
 ): Promise<Record<string, string>> {
-  let cache = derivedKeys.get(credentials);
-  if (cache === undefined) derivedKeys.set(credentials, cache = new Map());
+  const cache = derivedKeys.getOrInsertComputed(credentials, () => new Map());
   const signed = await new AwsV4Signer({
     method,
     url: origin + path,

@@ -23,9 +23,7 @@ export function parseParamLines(lines: readonly string[]): ExtraParams | null {
   for (const line of lines.filter((line) => line.trim() !== "")) {
     const at = line.indexOf("=");
     if (at < 0) return null;
-    const name = line.slice(0, at).trim(), values = params.get(name) ?? [];
-    values.push(line.slice(at + 1).trim());
-    params.set(name, values);
+    params.getOrInsert(line.slice(0, at).trim(), []).push(line.slice(at + 1).trim());
   }
   return Object.fromEntries(
     [...params].map(([name, values]) => [name, values.length === 1 ? values[0]! : values]),

@@ -12,11 +12,7 @@ const PLANES_IN_USE = [0, 1, 2, 3, 14];
 const planes = new Map<number, string>();
 
 /** The ranges of a class as RE2 reads them, to stand between brackets: `\x{9}-\x{d}\x{20}-\x{20}…` */
-export function rangesOf(source: string): string {
-  let ranges = known.get(source);
-  if (ranges === undefined) known.set(source, ranges = find(source));
-  return ranges;
-}
+export const rangesOf = (source: string): string => known.getOrInsertComputed(source, find);
 
 function find(source: string): string {
   const run = new RegExp(`${source}+`, "gu");

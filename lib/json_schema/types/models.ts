@@ -46,7 +46,7 @@ export class Models {
   }
 
   #contentOf(schema: unknown): { digest: string; targets: unknown[] } {
-    if (!this.#contents.has(schema)) {
+    return this.#contents.getOrInsertComputed(schema, () => {
       // A model carries `$defs` only where it is the whole schema.
       const own = isObject(schema) ? { ...schema, $defs: null, definitions: null } : schema;
       const targets: unknown[] = [], nodes = [own];
@@ -57,9 +57,8 @@ export class Models {
         }
         for (const [, child] of Object.entries(node).sort(([a], [b]) => a < b ? -1 : 1)) nodes.push(child);
       }
-      this.#contents.set(schema, { digest: digest(canonical(own)), targets });
-    }
-    return this.#contents.get(schema)!;
+      return { digest: digest(canonical(own)), targets };
+    });
   }
 }
 

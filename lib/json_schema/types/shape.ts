@@ -64,8 +64,7 @@ export function shapesOf(schema: unknown, { modelOf }: ShapeOptions = {}): Shape
     // A circle that does not go into the data says nothing, and no language takes it.
     if (at >= outside) return ANY;
     if (at >= 0 || (isRootRead && outside > 0 && indexes.has(node))) {
-      if (!indexes.has(node)) indexes.set(node, indexes.size);
-      return { kind: "named", index: indexes.get(node)! };
+      return { kind: "named", index: indexes.getOrInsert(node, indexes.size) };
     }
     if (!isObject(node) || inside.length > MAX_DEPTH || ++nodes > MAX_NODES) return ANY;
     const here = [...inside, node];

@@ -65,8 +65,7 @@ export class FairSandbox implements Sandbox {
 
   run(order: CodeOrder, whose: string, line: string): Promise<CodeResult> {
     if (this.#closed) return Promise.resolve(BUSY);
-    const tenant = this.#tenants.get(whose) ?? { lines: new Turns(), rest: null };
-    this.#tenants.set(whose, tenant);
+    const tenant = this.#tenants.getOrInsertComputed(whose, () => ({ lines: new Turns(), rest: null }));
     return new Promise((resolve) => {
       const timer = this.#waits.after(CODE_WAIT_MS, () => {
         tenant.lines.remove(line, waiting);

@@ -51,8 +51,7 @@ export function changeWith<T>(committer: Committer, thing: string, attempt: Atte
 }
 
 function serialized<T>(committer: Committer, thing: string, work: () => Promise<T>): Promise<T> {
-  const changes = underWay.get(committer) ?? new Map<string, Promise<unknown>>();
-  underWay.set(committer, changes);
+  const changes = underWay.getOrInsertComputed(committer, () => new Map());
   const turn = (changes.get(thing) ?? Promise.resolve()).then(work);
   const settled = turn.catch(() => {}).then(() => {
     if (changes.get(thing) === settled) changes.delete(thing);

@@ -73,8 +73,7 @@ async function* chunksOf(
   source: ExportSource,
   encoder: Encoder,
 ): AsyncGenerator<string, void> {
-  let scheduler = schedulers.get(services);
-  if (scheduler === undefined) schedulers.set(services, scheduler = new PageScheduler(services));
+  const scheduler = schedulers.getOrInsertComputed(services, () => new PageScheduler(services));
   const deadline = services.now() + MAX_EXPORT_MS;
   let written = 0, last: Row | undefined;
   const truncated = (cause: string): string =>

@@ -49,8 +49,7 @@ export function fingerprintOf(
   contentType: string,
   body: Uint8Array,
 ): string {
-  let hmac = HMACS.get(hashKey);
-  if (hmac === undefined) HMACS.set(hashKey, hmac = makeHmac(hashKey, "hex"));
+  const hmac = HMACS.getOrInsertComputed(hashKey, () => makeHmac(hashKey, "hex"));
   return hmac(JSON.stringify(["idem", method, target, contentType]), body);
 }
 

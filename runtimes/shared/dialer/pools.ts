@@ -46,14 +46,13 @@ interface UrlParts {
 const parts = new WeakMap<URL, UrlParts>();
 
 /** What a request needs of a URL. A `URL` cuts its text anew each time it is asked, and the same few are asked all the time. */
-export function partsOf(url: URL): UrlParts {
-  let known = parts.get(url);
-  if (known === undefined) {
-    known = { origin: url.origin, host: url.host, path: url.pathname + url.search };
-    parts.set(url, known);
-  }
-  return known;
-}
+export const partsOf = (url: URL): UrlParts => parts.getOrInsertComputed(url, readParts);
+
+const readParts = ({ origin, host, pathname, search }: URL): UrlParts => ({
+  origin,
+  host,
+  path: pathname + search,
+});
 
 export class Pools {
   readonly #pools = new Map<string, AddressPool>(); // in order of use

@@ -102,12 +102,10 @@ export class ResolverProbe {
   }
 
   #shared(key: string, ask: () => Promise<Reply>): Promise<Reply> {
-    let reply = this.#pending.get(key);
-    if (reply === undefined) {
-      reply = ask().catch(() => SILENT).finally(() => this.#pending.delete(key));
-      this.#pending.set(key, reply);
-    }
-    return reply;
+    return this.#pending.getOrInsertComputed(
+      key,
+      () => ask().catch(() => SILENT).finally(() => this.#pending.delete(key)),
+    );
   }
 }
 

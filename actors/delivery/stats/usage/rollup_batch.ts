@@ -63,13 +63,11 @@ export class RollupBatch {
       for (const scope of [tenant, partner, "platform"] as const) {
         if (scope === null) continue;
         const name = `${scope} ${day / DAY_MS}`;
-        let delta = this.#deltas.get(name);
-        if (delta === undefined) {
-          delta = { name, scope, day, tenant: scope === tenant ? tenant : null, partner, byType: new Map() };
-          this.#deltas.set(name, delta);
-        }
-        if (!delta.byType.has(type)) delta.byType.set(type, emptySlots());
-        addToSlot(delta.byType.get(type)!, (minute - day) / MINUTE_MS, counts);
+        const { byType } = this.#deltas.getOrInsertComputed(
+          name,
+          () => ({ name, scope, day, tenant: scope === tenant ? tenant : null, partner, byType: new Map() }),
+        );
+        addToSlot(byType.getOrInsertComputed(type, emptySlots), (minute - day) / MINUTE_MS, counts);
       }
     }
   }

@@ -43,9 +43,7 @@ export class LongNumbers {
     for (const text of numbers) this.#written.add(unsigned(text));
     for (const text of this.#written) {
       const double = nearestDouble(text);
-      if (!isLong(double)) continue;
-      const group = this.#texts.get(double) ?? new Map<string, string>();
-      this.#texts.set(double, group.set(valueKey(text), text));
+      if (isLong(double)) this.#texts.getOrInsertComputed(double, () => new Map()).set(valueKey(text), text);
     }
     const all = [...Float64Array.from(this.#texts.keys()).sort()].flatMap((double) =>
       inOrder(this.#texts.get(double)!)

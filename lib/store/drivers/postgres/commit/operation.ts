@@ -151,10 +151,6 @@ export class Operation implements Atomic {
   }
 
   #row(key: string): CommitRow {
-    let row = this.#rows.get(key);
-    if (row === undefined) {
-      this.#rows.set(key, row = { key, check: undefined, value: undefined, expires: NEVER });
-    }
-    return row;
+    return this.#rows.getOrInsert(key, { key, check: undefined, value: undefined, expires: NEVER });
   }
 }
