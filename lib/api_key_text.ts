@@ -3,8 +3,8 @@
  * finds the key's row. The second is the secret, of 256 bits. Only the HMAC-SHA256 of the whole string under
  * `PM_KEY_PEPPER` is stored.
  */
-import { Buffer } from "node:buffer";
-import { createHmac, timingSafeEqual } from "node:crypto";
+import { createHmac } from "node:crypto";
+import { isSameDigest } from "./signing/constant_time.ts";
 
 export type KeyMode = "live" | "test";
 
@@ -49,13 +49,12 @@ export function hashKey(text: string, pepper: Uint8Array): string {
  * for an unknown key (`kept` is null). The comparison takes constant time, so no prefix can be guessed.
  */
 export function keyMatches(text: string, kept: string | null, pepper: Uint8Array): boolean {
-  const presented = Buffer.from(hashKey(text, pepper)), expected = Buffer.from(kept ?? NO_HASH);
-  return presented.length === expected.length && timingSafeEqual(presented, expected);
+  return isSameDigest(hashKey(text, pepper), kept ?? NO_HASH);
 }
 
 /** Crockford base32, most significant bits first, the last character padded with zero bits. */
 function base32(bytes: Uint8Array): string {
-  let bits = BigInt("0x" + Buffer.from(bytes).toString("hex"));
+  let bits = BigInt("0x" + bytes.toHex());
   const length = Math.ceil(bytes.length * 8 / 5);
   bits <<= BigInt(length * 5 - bytes.length * 8);
   let text = "";

@@ -1,3 +1,5 @@
+import { mapInBatches } from "./batches.ts";
+
 /** The first item of a stream may cost a read, and others wait for the store behind those reads (F1). */
 const STARTED_AT_ONCE = 16;
 
@@ -10,12 +12,7 @@ export async function* merged<T extends { key: string }>(
     const rest = Symbol.asyncIterator in stream ? stream[Symbol.asyncIterator]() : stream[Symbol.iterator]();
     return { rest, head: (await rest.next()).value as T | undefined };
   };
-  const started: Awaited<ReturnType<typeof start>>[] = [];
-  for (let i = 0; i < streams.length; i += STARTED_AT_ONCE) {
-    started.push(
-      ...await Promise.all(streams.slice(i, i + STARTED_AT_ONCE).map(start)),
-    );
-  }
+  const started = await mapInBatches(streams, STARTED_AT_ONCE, start);
   for (
     let open = started.filter(({ head }) => head !== undefined), last = "";
     open.length > 0;

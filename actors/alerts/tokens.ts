@@ -3,8 +3,9 @@
  * and allow only what they were made for.
  */
 import { Buffer } from "node:buffer";
-import { createHmac, timingSafeEqual } from "node:crypto";
+import { createHmac } from "node:crypto";
 import { mailboxOf } from "../../lib/email_address.ts";
+import { isSameDigest } from "../../lib/signing/constant_time.ts";
 import type { ScopeName } from "../../lib/store/rows/tenants.ts";
 
 /** `open` only selects the branding of the page that says how to sign in. */
@@ -51,8 +52,7 @@ export function makeToken(
 export function readToken(hashKey: Uint8Array, purpose: TokenPurpose, token: string): TokenClaims | null {
   const [scope = "", to = "", mailbox = "", time = ""] = token.split(".", 4);
   const claims = { scope: scope as ScopeName, to, mailbox, at: parseInt(time, 36) };
-  const given = Buffer.from(token), expected = Buffer.from(makeToken(hashKey, purpose, claims));
-  return given.length === expected.length && timingSafeEqual(given, expected) ? claims : null;
+  return isSameDigest(token, makeToken(hashKey, purpose, claims)) ? claims : null;
 }
 
 export const linkPath = (purpose: TokenPurpose): string => `/console/email-alerts/${purpose}`;

@@ -1,4 +1,5 @@
 /** Resolves the tenants that events name: by our id or the application's own, within the principal's scope (S1). */
+import { mapInBatches } from "../../lib/batches.ts";
 import { ApiError, invalidRequest, notFound } from "../../lib/errors.ts";
 import { parseId, type TenantId } from "../../lib/ids.ts";
 import type { Kv } from "../../lib/store/kv.ts";
@@ -41,9 +42,7 @@ export async function resolveTenants(
   }
   if (names.length === 1) return found.set(names[0], await find(names[0]).catch(refusal));
   const lookUp = async (name: TenantName) => void found.set(name, await find(name).catch(refusal));
-  for (let i = 0; i < names.length; i += LOOKED_UP_AT_ONCE) {
-    await Promise.all(names.slice(i, i + LOOKED_UP_AT_ONCE).map(lookUp));
-  }
+  await mapInBatches(names, LOOKED_UP_AT_ONCE, lookUp);
   return found;
 }
 

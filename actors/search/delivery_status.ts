@@ -1,4 +1,5 @@
 /** The delivery status of listed events, over the endpoints that a key may know of. */
+import { mapInBatches } from "../../lib/batches.ts";
 import { UNSENT } from "../../lib/failures/attempt_errors.ts";
 import type { EndpointId, EventKey } from "../../lib/ids.ts";
 import { filtered } from "../../lib/events/match.ts";
@@ -53,13 +54,11 @@ export async function deliveriesOf(
   const groups = [...byEndpoint.values()], name = [...byEndpoint.keys()].sort().join();
   const reader = readers.get(name) ?? new ProgressReader(d, groups.map(({ target }) => target));
   if (readers.size < MAX_SHARED_READERS) readers.set(name, reader);
-  const progressOfGroup: (Progress | null)[][] = [];
-  for (let i = 0; i < groups.length; i += ENDPOINTS_PER_POOL) {
-    const pool = groups.slice(i, i + ENDPOINTS_PER_POOL);
-    progressOfGroup.push(
-      ...await Promise.all(pool.map(({ target, events }) => reader.at(target.row.id, events))),
-    );
-  }
+  const progressOfGroup = await mapInBatches(
+    groups,
+    ENDPOINTS_PER_POOL,
+    ({ target, events }) => reader.at(target.row.id, events),
+  );
   for (let i = 0; i < groups.length; i += ENDPOINTS_AT_ONCE) {
     const read = groups.slice(i, i + ENDPOINTS_AT_ONCE).map(
       async ({ target: { row: endpoint }, events }, j) => {

@@ -5,7 +5,6 @@
  * does the same, but Deno allows it only with --allow-all. The file is never replaced, so after a crash or on a
  * full disk it is whole, and a process that has it open stays safe.
  */
-import { Buffer } from "node:buffer";
 import { readdir, realpath, rm, stat, writeFile } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
 import { backup, DatabaseSync } from "node:sqlite";
@@ -29,7 +28,7 @@ const IN_USE_FIX = "Stop every instance and command that uses it, and run this a
 /** @throws Refused or BackupError, and the store's rows are then as before */
 export async function compactStore(store: string, random: Pick<Random, "bytes">): Promise<Compacted> {
   const path = await realpath(store), bytes_before = await sizeOf(path);
-  const draft = path + DRAFT_MARK + Buffer.from(random.bytes(8)).toString("hex");
+  const draft = path + DRAFT_MARK + random.bytes(8).toHex();
   let usedBytes = bytes_before;
   try {
     usedBytes -= await whileAlone(path, () => removeDrafts(path));

@@ -5,7 +5,6 @@
  * to its place, which must be free. Remote stores and the platform's have backups of their own; they are
  * refused here.
  */
-import { Buffer } from "node:buffer";
 import { lstat, open, rm, stat, writeFile } from "node:fs/promises";
 import { dirname } from "node:path";
 import type { Random } from "../../lib/runtime/ports.ts";
@@ -30,7 +29,7 @@ export async function copyStore(
   mustBeFile(storage, to);
   for (const companion of COMPANIONS) await refuseTaken(to + companion);
   await mustExist(from);
-  const draft = `${to}.${Buffer.from(random.bytes(8)).toString("hex")}.part`;
+  const draft = `${to}.${random.bytes(8).toHex()}.part`;
   try {
     // From its first byte on nobody else may read it.
     await writeFile(draft, "", { flag: "wx", mode: PRIVATE_MODE });

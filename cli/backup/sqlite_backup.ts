@@ -122,14 +122,10 @@ export function mustBeStore(database: DatabaseSync, path: string, verb: string):
 
 /** Checks the copy from end to end. */
 export function inspect(path: string): Pick<Copied, "rows" | "versionstamp"> {
-  const database = new DatabaseSync(path);
-  try {
-    mustBeIntact(database, "integrity_check", "the copy");
-    const rows = database.prepare("SELECT count(*) AS n FROM kv").get()!.n as number;
-    const version = database.prepare("SELECT max(version) AS n FROM data_version").get()!.n as number | null;
-    // KV shows a version as ten bytes of which the last two are zero.
-    return { rows, versionstamp: (version ?? 0).toString(16).padStart(16, "0") + "0000" };
-  } finally {
-    database.close();
-  }
+  using database = new DatabaseSync(path);
+  mustBeIntact(database, "integrity_check", "the copy");
+  const rows = database.prepare("SELECT count(*) AS n FROM kv").get()!.n as number;
+  const version = database.prepare("SELECT max(version) AS n FROM data_version").get()!.n as number | null;
+  // KV shows a version as ten bytes of which the last two are zero.
+  return { rows, versionstamp: (version ?? 0).toString(16).padStart(16, "0") + "0000" };
 }

@@ -1,5 +1,4 @@
 /** Gives `dev` its key, example type and endpoints. What an earlier start created on the same store is used again. */
-import { Buffer } from "node:buffer";
 import { readFile, writeFile } from "node:fs/promises";
 import { DEV_RECEIVER_ID } from "../../actors/accounts/endpoints/declared/declaration.ts";
 import { createKey } from "../../actors/accounts/keys/api_keys.ts";
@@ -70,8 +69,7 @@ export async function prepare(server: Service, plan: Plan): Promise<DevState> {
   const isKnown = earlier !== null &&
     (await new LocalApi(server, earlier.key).call("GET", "/v1/webhooks")).ok;
   const api = new LocalApi(server, isKnown ? earlier.key : await newKey(server));
-  const secret = earlier?.secret ??
-    `whsec_${Buffer.from(server.services.random.bytes(32)).toString("base64")}`;
+  const secret = earlier?.secret ?? `whsec_${server.services.random.bytes(32).toBase64()}`;
   const state: DevState = { ...earlier, key: api.key, secret };
   state.platform_webhook_id = await connect(api, "/v1/webhooks", state.platform_webhook_id, {
     url: `${url}?tenants=all`,

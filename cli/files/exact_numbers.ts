@@ -2,15 +2,7 @@
  * JSON values whose numbers keep their digits. A number that a double would change, such as `1234567890123456789` or
  * `42.50`, is a `JSON.rawJSON` object, which `JSON.stringify` writes as it was read.
  */
-import { exactNumber, isMapping } from "../../lib/json/exact_numbers.ts";
-
-/** `JSON.parse` that keeps each number's digits. @throws SyntaxError */
-export const parseExact = (text: string): unknown =>
-  JSON.parse(
-    text,
-    (_key, value, context?: { source: string }) =>
-      typeof value === "number" ? exactNumber(context!.source) : value,
-  );
+import { isMapping } from "../../lib/json/exact_numbers.ts";
 
 /** The value with plain numbers, as a schema validator reads it. */
 export const withDoubles = (value: unknown): unknown => JSON.parse(JSON.stringify(value));

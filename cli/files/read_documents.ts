@@ -1,9 +1,8 @@
 /** Reads a user's JSON or YAML into values with exact numbers (`exact_numbers.ts`). */
 import type { FieldError } from "../../lib/errors.ts";
-import { jsonProblem } from "../../lib/json/json.ts";
+import { jsonProblem, withDigits } from "../../lib/json/json.ts";
 import { positionIn } from "../../lib/text/text_position.ts";
 import { Refused } from "../command.ts";
-import { parseExact } from "./exact_numbers.ts";
 import { fileName, readText } from "./read_file.ts";
 import type { Loss } from "./yaml_losses.ts";
 
@@ -46,7 +45,7 @@ export const lossWarning = ({ keys, offset, message }: Loss, text: string): Fiel
 function parseJsonFile(text: string): unknown {
   const problem = jsonProblem(text);
   if (problem !== null) throw new SyntaxError(problem);
-  return parseExact(text);
+  return withDigits(text);
 }
 
 /**

@@ -2,9 +2,10 @@
 import { MAX_CUSTOM_TYPES } from "../../actors/event_types/custom_types.ts";
 import { latestVersion } from "../../actors/event_types/documented.ts";
 import type { FieldError } from "../../lib/errors.ts";
+import { withDigits } from "../../lib/json/json.ts";
 import { type Api, segment } from "../api.ts";
 import { Refused } from "../command.ts";
-import { exactCanonical, parseExact } from "../files/exact_numbers.ts";
+import { exactCanonical } from "../files/exact_numbers.ts";
 import { type Definition, type Definitions, ofType } from "./definition.ts";
 
 /** More names than these are counted in a message, not listed. */
@@ -28,7 +29,7 @@ export type Registered = ReadonlyMap<string, RegisteredType>;
 
 /** Every type at `path`, by name. */
 export async function listTypes(api: Api, path: string, withArchived = false): Promise<Registered> {
-  const rows = await api.list(path, withArchived ? { include_archived: "true" } : {}, Infinity, parseExact);
+  const rows = await api.list(path, withArchived ? { include_archived: "true" } : {}, Infinity, withDigits);
   rows.sort((a, b) => a.name < b.name ? -1 : 1);
   return new Map(rows.map((row) => {
     const { name, scope, description, schema, example, archived, deprecated, group, feature_flags, schemas } =

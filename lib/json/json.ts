@@ -85,13 +85,12 @@ export const parseJson = (text: string, path = "body"): unknown => withDigits(re
 
 /** The value of a valid text, with the numbers of `parseJson`. */
 export function withDigits(text: string): unknown {
-  return JSON.parse(text, function (_key, value, context) {
-    if (typeof value !== "number" || context?.source === undefined) return value;
-    return JSON.stringify(value) === context.source ? value : rawJson.rawJSON(context.source);
-  } as Reviver);
+  return JSON.parse(text, (_key, value, context?: { source: string }) => {
+    if (typeof value !== "number") return value;
+    return JSON.stringify(value) === context!.source ? value : rawJson.rawJSON(context!.source);
+  });
 }
 
-type Reviver = (this: unknown, key: string, value: unknown, context?: { source?: string }) => unknown;
 // The standard library's types do not know `JSON.rawJSON` yet; V8 does.
 const rawJson = JSON as unknown as { rawJSON(text: string): unknown; isRawJSON(value: unknown): boolean };
 

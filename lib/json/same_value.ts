@@ -1,17 +1,12 @@
 /** Compares JSON texts as values: white space, escapes, the order of members and a number's spelling do not count. */
 import { canonical } from "../json_schema/run.ts";
+import { parseDecimal } from "./decimal.ts";
 import { numbersSurviveParsing } from "./layout.ts";
-
-const NUMBER = /^(-?)(\d+)(?:\.(\d+))?(?:e([+-]?\d+))?$/i;
 
 /** One spelling for each number: `1.50` and `15e-1` are both `0.15e1`. */
 function normalised(number: string): string {
-  const [, sign, whole, fraction = "", exponent = "0"] = NUMBER.exec(number)!;
-  const all = whole! + fraction, first = all.search(/[1-9]/);
-  if (first === -1) return "0";
-  let end = all.length;
-  while (all[end - 1] === "0") end--;
-  return `${sign}0.${all.slice(first, end)}e${Number(exponent) + whole!.length - first}`;
+  const { digits, exponent } = parseDecimal(number);
+  return digits === "" ? "0" : `${number[0] === "-" ? "-" : ""}0.${digits}e${exponent}`;
 }
 
 const withExactNumbers = (text: string): unknown =>

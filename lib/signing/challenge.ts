@@ -5,7 +5,8 @@
  *   webhook-challenge-response: v1,<base64 of HMAC(HMAC(key, "wev-v1"), challenge)>
  */
 import { Buffer } from "node:buffer";
-import { createHmac, timingSafeEqual } from "node:crypto";
+import { createHmac } from "node:crypto";
+import { isSameDigest } from "./constant_time.ts";
 import { parseSecret } from "./signing.ts";
 
 export const CHALLENGE_HEADER = "webhook-challenge";
@@ -40,7 +41,5 @@ export function challengeResponse({ version, bytes }: ChallengeKey, challenge: s
 
 /** Whether the whole header is the response under one of the keys. */
 export function isChallengeMet(keys: readonly ChallengeKey[], challenge: string, header: string): boolean {
-  const given = Buffer.from(header);
-  return keys.map((key) => Buffer.from(challengeResponse(key, challenge)))
-    .some((expected) => expected.length === given.length && timingSafeEqual(expected, given));
+  return keys.some((key) => isSameDigest(challengeResponse(key, challenge), header));
 }

@@ -23,7 +23,7 @@ const BASE64 = /^[A-Za-z0-9+/]+={0,2}$/;
 
 /** `whsec_` and the base64 of the secret's bytes. It is shown once, when it is made. */
 export function formatSecret(secret: Uint8Array): string {
-  return SECRET_PREFIX + Buffer.from(secret.buffer, secret.byteOffset, secret.byteLength).toString("base64");
+  return SECRET_PREFIX + secret.toBase64();
 }
 
 /** The 24 to 75 bytes of a `whsec_…` text, or null if it is not one. */
@@ -42,11 +42,7 @@ export function signedContent(
   timestamp: number,
   body: Uint8Array,
 ): Uint8Array<ArrayBuffer> {
-  const head = new TextEncoder().encode(prefix(webhookId, timestamp));
-  const content = new Uint8Array(head.length + body.length);
-  content.set(head);
-  content.set(body, head.length);
-  return content;
+  return Buffer.concat([Buffer.from(prefix(webhookId, timestamp)), body]);
 }
 
 /** Signs messages with one key. The key is read once, because that costs as much as signing. */
@@ -128,8 +124,7 @@ export function v1aSigner(key: Uint8Array): Signer {
   if (key.length !== V1A_KEY_BYTES) throw new TypeError("not an Ed25519 key of 64 bytes");
   const privateKey = ed25519(key.subarray(0, 32));
   return (webhookId, timestamp, body) =>
-    "v1a," +
-    Buffer.from(sign(null, signedContent(webhookId, timestamp, body), privateKey)).toString("base64");
+    "v1a," + sign(null, signedContent(webhookId, timestamp, body), privateKey).toBase64();
 }
 
 /** The same from a `whsk_…` text: base64 of the 64 bytes. */
@@ -147,7 +142,7 @@ export function v2aSigner(key: Uint8Array, endpointId: string): Signer {
   const privateKey = ed25519(key.subarray(0, 32));
   return (webhookId, timestamp, body) => {
     const digest = v2aDigest(endpointId, signedContent(webhookId, timestamp, body));
-    return "v2a," + Buffer.from(sign(null, digest, privateKey)).toString("base64");
+    return "v2a," + sign(null, digest, privateKey).toBase64();
   };
 }
 
@@ -155,10 +150,7 @@ export function v2aSigner(key: Uint8Array, endpointId: string): Signer {
 export function v1aKeyPair(seed: Uint8Array): { key: Uint8Array<ArrayBuffer>; publicKey: string } {
   const jwk = createPublicKey(ed25519(seed)).export({ format: "jwk" });
   const half = Buffer.from(jwk.x!, "base64url");
-  const key = new Uint8Array(V1A_KEY_BYTES);
-  key.set(seed);
-  key.set(half, seed.length);
-  return { key, publicKey: "whpk_" + half.toString("base64") };
+  return { key: Uint8Array.of(...seed, ...half), publicKey: "whpk_" + half.toString("base64") };
 }
 
 const ed25519 = (seed: Uint8Array) =>

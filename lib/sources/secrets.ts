@@ -10,13 +10,6 @@ export const BASE64_SECRET = /^(whsec_)?[A-Za-z0-9+/]{8,}={0,2}$/, HEX_SECRET = 
 /** The time that it takes tells nothing of either text, because it compares their hashes. */
 export const isSameSecret = (a: string, b: string): boolean => hash("sha256", a) === hash("sha256", b);
 
-/** For digests, whose length is public. */
-export function isSameDigest(a: string, b: string): boolean {
-  let difference = a.length ^ b.length;
-  for (let i = 0; i < a.length; i++) difference |= a.charCodeAt(i) ^ b.charCodeAt(i);
-  return difference === 0;
-}
-
 /** Null: the secret is not in this form. Decoding it anyway could give an empty key, with which anybody can sign. */
 export function keyOf(secret: string, form: KeyForm): Uint8Array | null {
   if (form === "text") return Buffer.from(secret);

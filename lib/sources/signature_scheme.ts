@@ -3,9 +3,10 @@ import { Buffer } from "node:buffer";
 import { createHash, createHmac, type KeyObject, verify } from "node:crypto";
 import { invariant } from "../errors.ts";
 import { DAY_MS, SECOND_MS } from "../limits.ts";
+import { isSameDigest } from "../signing/constant_time.ts";
 import { type Hmac, makeHmac } from "../signing/signing.ts";
 import { isField, type KeyForm, type SignatureFormat } from "./provider.ts";
-import { isSameDigest, isSameSecret, isToken, keyOf, publicKeyOf, tokenOf } from "./secrets.ts";
+import { isSameSecret, isToken, keyOf, publicKeyOf, tokenOf } from "./secrets.ts";
 import { SignatureTemplate } from "./signature_template.ts";
 import { fieldOf, hasBodyHash, type SignedParts, signedText } from "./signed_text.ts";
 

@@ -5,7 +5,8 @@
  *   header.claims.signature  →  header.claims.sha256(signature)
  */
 import { Buffer } from "node:buffer";
-import { createHmac, hash, timingSafeEqual } from "node:crypto";
+import { createHmac, hash } from "node:crypto";
+import { isSameDigest } from "../signing/constant_time.ts";
 
 /** Of a token, and of its digest. */
 export const HS256_TOKEN = /^[\w-]{1,512}\.[\w-]{1,4096}\.[\w-]{43}$/;
@@ -32,7 +33,5 @@ export function verifiedOrganization(digest: string, secret: Uint8Array): string
   const expected = tokenDigestOf(
     `${signed}.${createHmac("sha256", secret).update(signed).digest("base64url")}`,
   );
-  return organization !== null && timingSafeEqual(Buffer.from(expected), Buffer.from(digest))
-    ? organization
-    : null;
+  return organization !== null && isSameDigest(expected, digest) ? organization : null;
 }

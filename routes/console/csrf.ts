@@ -2,9 +2,9 @@
  * Refuses forged requests. Every form carries a MAC of the visitor's own cookie, which another site can
  * neither read nor guess. And a POST must come from a page of this host.
  */
-import { createHmac, timingSafeEqual } from "node:crypto";
-import { Buffer } from "node:buffer";
+import { createHmac } from "node:crypto";
 import { ApiError } from "../../lib/errors.ts";
+import { isSameDigest } from "../../lib/signing/constant_time.ts";
 
 export const CSRF_FIELD = "csrf";
 
@@ -28,7 +28,7 @@ export function demandOwnPage(
 
 /** @throws ApiError 403 when the form does not carry the token */
 export function demandOwnForm(form: URLSearchParams, expected: string): void {
-  if (!same(form.get(CSRF_FIELD) ?? "", expected)) throw forged();
+  if (!isSameDigest(form.get(CSRF_FIELD) ?? "", expected)) throw forged();
 }
 
 const forged = () =>
@@ -50,9 +50,4 @@ function fromHere(request: Request, consoleUrl: string | null): boolean {
   const { host } = new URL(origin);
   return host === (request.headers.get("host") ?? new URL(request.url).host) ||
     origin === URL.parse(consoleUrl ?? "")?.origin;
-}
-
-function same(given: string, expected: string): boolean {
-  const left = Buffer.from(given), right = Buffer.from(expected);
-  return left.length === right.length && timingSafeEqual(left, right);
 }

@@ -2,6 +2,7 @@
  * Reads a request's body. Size limit and deadline are here, where the caller can be told of them. The bytes are
  * counted while they arrive, and the rest of a body over the limit is not read. Throws 413, 415 or 400.
  */
+import { concatBytes } from "../../lib/bytes.ts";
 import { ApiError, invalidRequest } from "../../lib/errors.ts";
 import { readWithPayloads } from "../../lib/json/opaque_payload.ts";
 import type { Timers } from "../../lib/runtime/ports.ts";
@@ -175,10 +176,7 @@ async function readBytes(
   } finally {
     timers.cancel(timer);
   }
-  const whole = new Uint8Array(size);
-  let at = 0;
-  for (const part of parts) whole.set(part, at), at += part.length;
-  return whole;
+  return concatBytes(parts);
 }
 
 const runIn = (budget: Budget): Run => (worstMs, work) => budget.run(worstMs, work, tooSlow);

@@ -32,12 +32,8 @@ export async function diskRoom(
  * takes away the locks that SQLite has on it.
  */
 function freePages(path: string): number {
-  const db = new DatabaseSync(path, { readOnly: true });
-  try {
-    return freeBytesOf(db);
-  } finally {
-    db.close();
-  }
+  using db = new DatabaseSync(path, { readOnly: true });
+  return freeBytesOf(db);
 }
 
 /** Bytes of a database's unused pages. */

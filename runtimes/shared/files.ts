@@ -1,5 +1,4 @@
 /** Files that hold events, secrets or keys. Nobody but the service's user may read them. */
-import { Buffer } from "node:buffer";
 import { closeSync, openSync, readSync, statSync } from "node:fs";
 import { chmod, link, mkdir, readFile, rename, rm, stat, writeFile } from "node:fs/promises";
 import { dirname } from "node:path";
@@ -94,7 +93,7 @@ export const files: Files = {
   // Writes the file whole under a name of its own, then links it. Whoever links first wins.
   async createPrivate(path, text, random) {
     await mkdir(dirname(path), { recursive: true, mode: FOLDER_MODE });
-    const draft = `${path}.${Buffer.from(random.bytes(8)).toString("hex")}`;
+    const draft = `${path}.${random.bytes(8).toHex()}`;
     await writeFile(draft, text, { flag: "wx", mode: PRIVATE_MODE });
     try {
       await publishDraft(draft, path);

@@ -4,7 +4,6 @@
  *
  *   /in/01K6H0Q2V9ZC3M5N7P9R1S3T5V_4f0c9a…
  */
-import { Buffer } from "node:buffer";
 import { parseId, PREFIX, type SourceId } from "../../../lib/ids.ts";
 import type { Random } from "../../../lib/runtime/ports.ts";
 import { isSameSecret } from "../../../lib/sources/secrets.ts";
@@ -14,7 +13,7 @@ export const SOURCE_PATH = "/in/";
 const RANDOM_BYTES = 16;
 
 export const newToken = (id: SourceId, random: Random): string =>
-  `${id.slice(PREFIX.source.length + 1)}_${Buffer.from(random.bytes(RANDOM_BYTES)).toString("hex")}`;
+  `${id.slice(PREFIX.source.length + 1)}_${random.bytes(RANDOM_BYTES).toHex()}`;
 
 export const sourceIdOf = (token: string): SourceId | null =>
   parseId("source", `${PREFIX.source}_${token.split("_", 1)[0]}`);

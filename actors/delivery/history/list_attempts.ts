@@ -1,4 +1,5 @@
 /** Pages of attempts in the order of their ids: those at one endpoint, and those of one event. */
+import { mapInBatches } from "../../../lib/batches.ts";
 import { type AttemptId, type EventKey, PREFIX, ulidFloor } from "../../../lib/ids.ts";
 import type { Range } from "../../../lib/store/events/blocks.ts";
 import { readRows, type StoredEvent } from "../../../lib/store/events/event_store.ts";
@@ -94,13 +95,8 @@ export async function findAttempt(
 }
 
 /** Maps with a few endpoints' reads under way at a time. */
-export async function inBatches<T, R>(items: readonly T[], read: (item: T) => Promise<R>): Promise<R[]> {
-  const results: R[] = [];
-  for (let i = 0; i < items.length; i += ENDPOINTS_AT_ONCE) {
-    results.push(...await Promise.all(items.slice(i, i + ENDPOINTS_AT_ONCE).map(read)));
-  }
-  return results;
-}
+export const inBatches = <T, R>(items: readonly T[], read: (item: T) => Promise<R>): Promise<R[]> =>
+  mapInBatches(items, ENDPOINTS_AT_ONCE, read);
 
 const fitsAttempt = (filter: AttemptFilter, row: AttemptRow): boolean =>
   isInWindow(row.created_at, filter) && (filter.types?.has(row.event_type) ?? true) && filter.accepts(row);

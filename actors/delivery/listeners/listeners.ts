@@ -4,7 +4,6 @@
  *
  * Nothing is stored of a listener. It keeps its place itself (`place.ts`), and its secret follows from who it is.
  */
-import { Buffer } from "node:buffer";
 import { createHmac } from "node:crypto";
 import { typeSent } from "../../../lib/events/bare_body.ts";
 import { ApiError } from "../../../lib/errors.ts";
@@ -247,7 +246,7 @@ export class Listeners {
       },
       body: original?.base64 ? "" : new TextDecoder("utf-8", { ignoreBOM: true }).decode(body),
       ...original?.hash_in_url && { query: forwarded!.url.split(/[?&]/).at(-1)! },
-      ...original?.base64 && { body_base64: Buffer.from(body).toString("base64") },
+      ...original?.base64 && { body_base64: body.toBase64() },
     };
   }
 
@@ -258,7 +257,7 @@ export class Listeners {
 
 /** A listener's secret in the shape that the provider's handlers take. */
 function secretText(secret: Uint8Array, provider: Provider | undefined): string {
-  const hex = Buffer.from(secret).toString("hex");
+  const hex = secret.toHex();
   if (provider?.signatures.some(isLogin)) return `listen:${hex}`;
   return provider?.signatures.some(({ keyForms }) => keyForms?.includes("hex")) ? hex : formatSecret(secret);
 }

@@ -2,7 +2,6 @@
  * Sends one challenge of endpoint verification (`lib/signing/challenge.ts`). It takes the path of a test: the same guard (D3),
  * credentials and signatures. It is no event and no attempt, and the endpoint's code does not run.
  */
-import { Buffer } from "node:buffer";
 import { kindOf } from "../../../lib/destinations/kinds.ts";
 import { CHALLENGE_BYTES, isChallengeMet } from "../../../lib/signing/challenge.ts";
 import { explain } from "../../../lib/destinations/diagnosis.ts";
@@ -62,7 +61,7 @@ export async function challengeEndpoint(endpoint: EndpointId, d: ChallengeDeps):
 
 async function sendChallenge(target: Target, d: ChallengeDeps): Promise<ChallengeFailure | null> {
   const at = d.now(), id = d.ids.next("event"), tenant = target.row.tenant_id;
-  const challenge = Buffer.from(d.random.bytes(CHALLENGE_BYTES)).toString("base64");
+  const challenge = d.random.bytes(CHALLENGE_BYTES).toBase64();
   const body = buildEnvelope({
     id,
     type: TYPE,

@@ -5,7 +5,6 @@
  *
  * Keeps D3: the only URL is the service's own from its settings, and a guard checks its addresses for each request.
  */
-import { Buffer } from "node:buffer";
 import * as z from "zod";
 import { MAX_RESPONSE_BYTES } from "../../../lib/http/dial_result.ts";
 import { type GuardedHttp, makeGuardedHttp } from "../../../lib/http/guard/guarded_http.ts";
@@ -52,7 +51,7 @@ const receipt = z.object({ opened_at: z.number(), closed_at: z.number() });
 
 /** @param origin the service's own. `http:` only in development. */
 export async function runProbe(origin: string, receiver: ProbeReceiver, d: ProbeDeps): Promise<Measurement> {
-  const http = guardFor(new URL(origin), d), run = Buffer.from(d.random.bytes(8)).toString("hex");
+  const http = guardFor(new URL(origin), d), run = d.random.bytes(8).toHex();
   const send = (kind: ProbeToken["kind"], until = d.now() + MAX_PROBE_HOLD_MS): Promise<Exchange | Miss> =>
     post(http, `${origin}${RECEIVER_PATH}/${signToken({ kind, until, run }, d.hashKey)}`);
 

@@ -4,9 +4,9 @@
  *   hold.1790000008000.3f9c0a17d2b45e68.<MAC>      the receiver holds the request until that time
  *   quick.1790000008000.3f9c0a17d2b45e68.<MAC>     it responds at once
  */
-import { Buffer } from "node:buffer";
-import { createHmac, timingSafeEqual } from "node:crypto";
+import { createHmac } from "node:crypto";
 import { SECOND_MS } from "../../../lib/limits.ts";
+import { isSameDigest } from "../../../lib/signing/constant_time.ts";
 
 export interface ProbeToken {
   kind: "hold" | "quick";
@@ -34,8 +34,6 @@ export function signToken({ kind, until, run }: ProbeToken, hashKey: Uint8Array)
 export function verifyToken(text: string, hashKey: Uint8Array | null): ProbeToken | null {
   const [, payload, kind, until, run, mac] = FORMAT.exec(text) ?? [];
   if (payload === undefined) return null;
-  if (hashKey !== null && !timingSafeEqual(Buffer.from(mac!), Buffer.from(macOf(payload, hashKey)))) {
-    return null;
-  }
+  if (hashKey !== null && !isSameDigest(mac!, macOf(payload, hashKey))) return null;
   return { kind: kind as ProbeToken["kind"], until: Number(until), run: run! };
 }

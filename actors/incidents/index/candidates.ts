@@ -1,4 +1,5 @@
 /** Finds the endpoints of a scope that may be in trouble, and reads their rows in bulk. */
+import { mapInBatches } from "../../../lib/batches.ts";
 import type { EndpointId, PartnerId } from "../../../lib/ids.ts";
 import type { Key } from "../../../lib/store/key.ts";
 import { BULK_READS, BULK_ROWS, getAll, type Kv, type KvEntry, setRow } from "../../../lib/store/kv.ts";
@@ -114,7 +115,5 @@ const LOOKUPS_AT_ONCE = 10;
 
 /** Runs work that costs reads for each endpoint, a few at a time. */
 export async function lookUpEach<T>(items: readonly T[], work: (item: T) => Promise<void>): Promise<void> {
-  for (let i = 0; i < items.length; i += LOOKUPS_AT_ONCE) {
-    await Promise.all(items.slice(i, i + LOOKUPS_AT_ONCE).map(work));
-  }
+  await mapInBatches(items, LOOKUPS_AT_ONCE, work);
 }

@@ -1,5 +1,6 @@
 /** GET requests to a Svix server, with bounded retries. No message repeats the token or a response's text. */
 import { parseRetryAfter } from "../../../lib/http/retry_after.ts";
+import { withDigits } from "../../../lib/json/json.ts";
 import { SECOND_MS } from "../../../lib/limits.ts";
 import { realNow, realTimers, type Timers } from "../../../lib/runtime/ports.ts";
 import { cleanValue } from "../../../lib/settings/clean_text.ts";
@@ -7,7 +8,6 @@ import { pause } from "../../../lib/runtime/waits.ts";
 import { claimedOrganization, tokenDigestOf } from "../../../lib/svix/tokens.ts";
 import { type Json, whyFetchFailed } from "../../api.ts";
 import { CommandLineError, Refused } from "../../command.ts";
-import { parseExact } from "../../files/exact_numbers.ts";
 
 const TIMEOUT_MS = 30 * SECOND_MS;
 /** After a 5xx, a timeout or a lost connection. */
@@ -150,7 +150,7 @@ export class SvixClient {
       return { cause: `status ${status}`, isThrottled: status === 429, retryAfterMs };
     }
     try {
-      return { status, text, body: exact ? parseExact(text) : JSON.parse(text) };
+      return { status, text, body: exact ? withDigits(text) : JSON.parse(text) };
     } catch {
       return { status, text, body: undefined };
     }

@@ -4,7 +4,6 @@
  *
  *   fingerprint (8 bytes)   event's ULID (16)   tenant's ULID (16 or 0)   sequence (0 to 7, least significant first)
  */
-import { Buffer } from "node:buffer";
 import { type EventKey, PREFIX, readUlid, type TenantId, ULID_BYTES, writeUlid } from "../../ids.ts";
 
 export interface EventPointer {
@@ -34,7 +33,7 @@ export function encodePointer({ fingerprint, event, tenant, sequence }: EventPoi
 export function decodePointer(bytes: Uint8Array): EventPointer {
   const hasTenant = bytes.length >= SEQUENCE_AT;
   return {
-    fingerprint: Buffer.from(bytes.subarray(0, EVENT_AT)).toString("hex"),
+    fingerprint: bytes.subarray(0, EVENT_AT).toHex(),
     event: readUlid(bytes, EVENT_AT) as EventKey,
     tenant: hasTenant ? `${PREFIX.tenant}_${readUlid(bytes, TENANT_AT)}` as TenantId : null,
     sequence: bytes.subarray(hasTenant ? SEQUENCE_AT : TENANT_AT).reduceRight(

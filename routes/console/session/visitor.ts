@@ -1,5 +1,4 @@
 /** Finds a browser's sessions, and who it is in each. Every request reads its session, so an ended one counts at once. */
-import { Buffer } from "node:buffer";
 import { portalOptionsOfTenant } from "../../../actors/accounts/endpoints/portal_rules/options.ts";
 import { newSecretsOf } from "../../../actors/accounts/sessions/new_secrets.ts";
 import { keyOfSession, readSession } from "../../../actors/accounts/sessions/sessions.ts";
@@ -47,7 +46,7 @@ export async function* visitorsOf(c: Browser): AsyncGenerator<Visitor & { mount:
 
 /** Sets a new portal's cookie and removes surplus ones. Each tenant's newest goes last, so reloads close no other portal. */
 export async function addPortal(c: Browser, token: string, isCrossSite: boolean): Promise<Mount> {
-  const { random, now } = c.services, id = Buffer.from(random.bytes(5)).toString("hex");
+  const { random, now } = c.services, id = random.bytes(5).toHex();
   const open = (await sessionsOf(c)).filter(({ portal, expires_at }) => portal && expires_at > now());
   const newest = [...Map.groupBy(open, ({ portal }) => portal!.tenant_id).values()].map(([first]) => first!);
   const withSecrets = open.filter((session) => newSecretsOf(session, now()).length > 0);

@@ -5,6 +5,7 @@ import type { DocumentedWebhook } from "../../../actors/event_types/openapi/read
 import { typesOf } from "../../../actors/event_types/seen_types.ts";
 import { checkImport } from "../../../actors/event_types/check_import.ts";
 import { labelsOf } from "../../../actors/event_types/labels.ts";
+import { mapInBatches } from "../../../lib/batches.ts";
 import { JsonText } from "../../../lib/json/json.ts";
 import type { TypeSummary } from "../../../lib/store/events/type_row.ts";
 import type { TypeChanges } from "../../api/event_types/changes.ts";
@@ -72,7 +73,7 @@ export async function importOpenApi(
   if (input.dryRun || input.dry_run) {
     return withWarnings({ data: { modified, to_modify: types.map(showPlanned) } }, warnings);
   }
-  await inBatches(types, async (type) => {
+  await mapInBatches(types, WRITTEN_AT_ONCE, async (type) => {
     // A document states version 1 at most, so the other schemas and the example stay.
     const written = await changes.upsert({
       ...type,
@@ -87,7 +88,7 @@ export async function importOpenApi(
   if (input.replaceAll) {
     for (const name of modified) existing.delete(name);
     const others = [...existing.values()].filter(({ archived }) => !archived);
-    await inBatches(others, ({ name }) => changes.patch({ name, archived: true }));
+    await mapInBatches(others, WRITTEN_AT_ONCE, ({ name }) => changes.patch({ name, archived: true }));
   }
   // The npm SDK 1.61 cannot read a response without the list.
   return withWarnings({ data: { modified, to_modify: [] } }, warnings);
@@ -110,9 +111,3 @@ const showPlanned = ({ name, description, schemas, deprecated, group, feature_fl
   featureFlag: feature_flags?.[0] ?? null,
   featureFlags: feature_flags ?? null,
 });
-
-async function inBatches<T>(items: readonly T[], write: (item: T) => Promise<unknown>): Promise<void> {
-  for (let i = 0; i < items.length; i += WRITTEN_AT_ONCE) {
-    await Promise.all(items.slice(i, i + WRITTEN_AT_ONCE).map(write));
-  }
-}

@@ -5,6 +5,5 @@ export const plainText = (code: string): string => code.replaceAll("\r\n", "\n")
 
 export async function digestOf(code: string): Promise<string> {
   const bytes = new TextEncoder().encode(plainText(code));
-  const digest = new Uint8Array(await crypto.subtle.digest("SHA-256", bytes));
-  return Array.from(digest, (byte) => byte.toString(16).padStart(2, "0")).join("");
+  return new Uint8Array(await crypto.subtle.digest("SHA-256", bytes)).toHex();
 }

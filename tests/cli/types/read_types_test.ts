@@ -1,7 +1,8 @@
 /** A file of event types, in JSON or YAML, as people write and save it. */
 import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
-import { exactCanonical, parseExact } from "../../../cli/files/exact_numbers.ts";
+import { exactCanonical } from "../../../cli/files/exact_numbers.ts";
+import { withDigits } from "../../../lib/json/json.ts";
 import { AWKWARD_NAMES, REAL_NAMES } from "../../support/type_names.ts";
 import { type Files, read, refusalOf } from "./support.ts";
 
@@ -70,7 +71,7 @@ Deno.test("types file: values are compared by every digit, not by their spelling
     ['{"a":0.0,"b":[0.010]}', '{"b":[1e-2],"a":0}', true],
   ];
   for (const [a, b, same] of pairs) {
-    assert.equal(exactCanonical(parseExact(a)) === exactCanonical(parseExact(b)), same, `${a} and ${b}`);
+    assert.equal(exactCanonical(withDigits(a)) === exactCanonical(withDigits(b)), same, `${a} and ${b}`);
   }
 });
 

@@ -2,6 +2,7 @@
  * Imported environments. An import from Svix puts its applications into the namespace of its key: a partner's, or the
  * platform's. No row records that. It is read from the tenants, so it also holds for the imports of earlier releases.
  */
+import { mapInBatches } from "../../../../lib/batches.ts";
 import type { ExternalId, PartnerId } from "../../../../lib/ids.ts";
 import { Cache } from "../../../../lib/runtime/cache.ts";
 import { getValues, type Kv } from "../../../../lib/store/kv.ts";
@@ -90,15 +91,11 @@ export class EnvironmentCache {
   }
 
   async #scan(): Promise<Environments | null> {
-    const { kv, now } = this.d, partners = await partnerIds(kv), all: Environment[] = [];
+    const { kv, now } = this.d, partners = await partnerIds(kv);
     const keptMs = KEPT_MS_PER_PARTNER * partners.length;
     if (keptMs > this.#cache.ttlMs) this.#cache = new Cache(now, keptMs);
-    for (let i = 0; i < partners.length; i += PARTNERS_AT_ONCE) {
-      const found = await Promise.all(
-        partners.slice(i, i + PARTNERS_AT_ONCE).map((id) => environmentOf(kv, id)),
-      );
-      all.push(...found.filter((environment) => environment !== null));
-    }
+    const found = await mapInBatches(partners, PARTNERS_AT_ONCE, (id) => environmentOf(kv, id));
+    const all = found.filter((environment) => environment !== null);
     if (all.length === 0) return null;
     const own = await environmentOf(kv, "platform");
     return { all: own === null ? all : [...all, own], ...await readOldest(kv) };

@@ -6,7 +6,7 @@
  *   10.00                 found by its field's name, if that holds only copies (`copies.ts`): a count of 10 must not become 10.00
  */
 import { Copies } from "./copies.ts";
-import { valueKey } from "./decimal.ts";
+import { valueKey } from "../../../json/decimal.ts";
 import { hasPlainNumbers } from "./directive.ts";
 import { limitGrowth } from "./growth.ts";
 import { numbersIn, type Position, replaceNumbers } from "./json_numbers.ts";

@@ -6,7 +6,7 @@
  *
  * Equality and order of the doubles are those of the numbers. A double that several numbers round to belongs to none of them.
  */
-import { compareDecimals, nextDouble, parseDecimal, unsigned, valueKey } from "./decimal.ts";
+import { compareDecimals, nextDouble, parseDecimal, unsigned, valueKey } from "../../../json/decimal.ts";
 import { limitGrowth } from "./growth.ts";
 
 /** Numbers beyond the range of doubles start here, with room above it. */

@@ -1,4 +1,5 @@
 /** The dialog that resends all undelivered events of several endpoints, such as those of one incident. */
+import { mapInBatches } from "../../../../lib/batches.ts";
 import { ApiError, invalidRequest } from "../../../../lib/errors.ts";
 import { nameOf } from "../../../api/endpoints/name.ts";
 import { plural } from "../../format.ts";
@@ -31,9 +32,7 @@ async function resendEach(c: ConsoleContext, ids: string[], dry_run: boolean): P
       refusal = error;
     }
   }
-  for (let i = 0; i < ids.length; i += RESENDS_AT_ONCE) {
-    await Promise.all(ids.slice(i, i + RESENDS_AT_ONCE).map(resend));
-  }
+  await mapInBatches(ids, RESENDS_AT_ONCE, resend);
   if (results.size === 0) throw refusal;
   return results;
 }
