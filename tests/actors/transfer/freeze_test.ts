@@ -109,7 +109,7 @@ Deno.test("freeze: a stop in standby, or while the mode changes, leaves no timer
 
 Deno.test("U1: a frozen store has a version that no release knows, and raising the version does not thaw it", async () => {
   await using world = new World();
-  const file = await world.filledFile("a", 8), { kv } = await openStore(file);
+  const file = await world.filledFile("a"), { kv } = await openStore(file);
   try {
     const deps = { kv, now: Date.now, release: "9.0.0", versions: VERSIONS, jobShards: 1 };
     const schema = await Schema.open(deps);
