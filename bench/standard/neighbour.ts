@@ -1,6 +1,6 @@
 /**
  * A small tenant beside a neighbour whose endpoint is dead, on a file. Each of the neighbour's deliveries is overdue and has
- * a row of its own. The system is real, except that every request gets a 503 without leaving the process.
+ * a row of its own. The system is real, except that every request gets a 500 without leaving the process.
  *
  *   deno task bench neighbour [--size 200000] [--idle-seconds 30]
  */
@@ -53,7 +53,7 @@ function systemOn(kv: Kv, attempted: () => void): System {
     observer: { failed: (what, error) => console.error(what, error) },
     around: (http) => ({
       ...http,
-      send: async () => (attempted(), { durationMs: 1, outcome: classifyResponse(503, null, realNow()) }),
+      send: async () => (attempted(), { durationMs: 1, outcome: classifyResponse(500, null, realNow()) }),
     }),
   });
 }
