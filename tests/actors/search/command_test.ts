@@ -8,6 +8,7 @@ import { asService } from "../../support/command_line.ts";
 Deno.test("pmail events search: it joins unquoted words, and advises when they find nothing", async () => {
   const asked: (string | null)[] = [], notices: string[] = [];
   await using server = Deno.serve({ hostname: "127.0.0.1", port: 0, onListen() {} }, ({ url }) => {
+    if (url.endsWith("/health")) return asService(Response.json({}));
     asked.push(new URL(url).searchParams.get("q"));
     const search = { method: "text", complete: true, scanned: 3, searched_back_to: null };
     return asService(Response.json({ data: [], next_cursor: null, search }));

@@ -49,17 +49,16 @@ Deno.test("sso: a provider's stalled body meets the deadline after a garbage col
 });
 
 Deno.test("export: a stalled download meets the deadline after a garbage collection too", async () => {
+  const responses = ["Content-Length: 2\r\n\r\n{}", "Content-Length: 9\r\n\r\nid"]; // to /health, and to the export
   await using rx = await receiver((socket) =>
-    socket.write("HTTP/1.1 200 OK\r\nRequest-Id: req_1\r\nContent-Length: 9\r\n\r\nid")
+    socket.write(`HTTP/1.1 200 OK\r\nRequest-Id: req_1\r\nConnection: close\r\n${responses.shift()}`)
   );
   const env = { PYLOTA_URL: `http://127.0.0.1:${rx.port}`, PYLOTA_KEY: FIRST_KEY };
   const parts = openApi(lineWith(env, assert.fail)).download("/export", {});
-  // The request starts synchronously, so no other code sees the replacement.
+  // This file has an isolate of its own, so no other test sees the replacement.
   const deadline = new AbortController(), { timeout } = AbortSignal;
   AbortSignal.timeout = () => deadline.signal;
-  const first = parts.next();
-  AbortSignal.timeout = timeout;
-  await within("the first bytes arrive", first);
+  await within("the first bytes arrive", parts.next()).finally(() => AbortSignal.timeout = timeout);
   await turn();
   await collectGarbage();
   deadline.abort(new DOMException("The deadline has passed.", "TimeoutError"));
