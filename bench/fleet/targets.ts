@@ -90,7 +90,7 @@ const FIGURES: Record<PhaseName, Figure[]> = {
     [`${size} first statements`, `${size}: statements to accept and deliver an event`],
     ...["delivered", "failed"].flatMap((events): Figure[] => [
       [`${size} ${events} cpuMs`, `${size}: CPU to resend ${events} events, × that`, atMost(2)],
-      [`${size} ${events} statements`, `${size}: statements to resend ${events} events, × that`, atMost(3)],
+      [`${size} ${events} statements`, `${size}: statements to resend ${events} events, × that`, atMost(2)],
     ]),
   ]),
 };
