@@ -1,6 +1,7 @@
 /** The page of a delivery: what was sent and what came back, beside each other. */
 import assert from "node:assert/strict";
 import type { EventKey } from "../../../lib/ids.ts";
+import { encodeEvent } from "../../../lib/store/events/event_row.ts";
 import { attemptKeys, type AttemptRow } from "../../../lib/store/rows/attempts.ts";
 import { eventKeys, type EventRow } from "../../../lib/store/rows/events.ts";
 import { type ApiOptions, URL_OK, withApi, world } from "../api/support.ts";
@@ -120,7 +121,7 @@ Deno.test(
         body: new TextEncoder().encode('{"own":true}'),
       },
     };
-    await api.kv.set(eventKeys.event(event), own);
+    await api.kv.set(eventKeys.event(event), encodeEvent(event, own, "plain").value);
     const row = {
       ...attempt!,
       id,

@@ -23,7 +23,7 @@ Deno.test("L1: a request is read without parsing its forms, and each can be pars
   const event = { versions: forms, data: { versions: { a: numbers(3_000) } } };
   for (const space of [0, 1]) {
     const text = JSON.stringify({ events: [event, event] }, null, space);
-    const json = await readLargeJson(text, UNBOUNDED.run, undefined, BATCH_DATA);
+    const json = await readLargeJson(text, UNBOUNDED.run, BATCH_DATA);
     assert.ok(json.parsedChars < 500);
     for (const one of elementsOf(membersOf(json)!.get("events")!)!) {
       const members = membersOf(one)!,

@@ -1,5 +1,6 @@
 /** Recoveries: what an endpoint missed, what is dead and what fails is delivered again, in order and once. */
 import assert from "node:assert/strict";
+import { QUEUED_AHEAD_MS } from "../../../../actors/delivery/resend/limits.ts";
 import { updateEndpoint } from "../../../../actors/accounts/endpoints/endpoints.ts";
 import type { Recoveries } from "../../../../actors/delivery/resend/recovery/recoveries.ts";
 import type { Appended } from "../../../../actors/outbox/owner.ts";
@@ -45,7 +46,7 @@ fullSizeTest(
   "recovery: whatever was missed is delivered, more than a replay takes, in order and once",
   () =>
     world(async (w) => {
-      // At this rate the lane never runs empty, so only the job rows of one step (24 events) can overtake each other.
+      // At this rate the lane never runs empty, so only the job rows of one step can overtake each other.
       const tenant = await w.tenant(), endpoint = await w.endpoint(tenant, URL, { max_per_second: 100 });
       const missed = await miss(w, tenant, endpoint.id, 1_499);
       w.net.at(URL, 500);
@@ -63,7 +64,8 @@ fullSizeTest(
       assert.equal(new Set(sent(w)).size, 1_500);
       const place = new Map([...missed, ...failing].map(({ id }, i) => [id as string, i]));
       const late = sent(w).map((id, i) => Math.abs(place.get(id)! - i));
-      assert.ok(Math.max(...late) < 24, `an event came ${Math.max(...late)} places from its own`);
+      const step = 100 * QUEUED_AHEAD_MS / SECOND_MS;
+      assert.ok(Math.max(...late) < step, `an event came ${Math.max(...late)} places from its own`);
       assert.deepEqual(await Array.fromAsync(w.store.list({ prefix: recoveryKeys.allMissed() })), []);
       assert.deepEqual(await Array.fromAsync(w.store.list({ prefix: recoveryKeys.allRunning() })), []);
     }),

@@ -35,7 +35,7 @@ Deno.test(
       assert.match(text, />Other destinations</);
       assert.deepEqual(tilesOf((await submit(visitor, add, { url: "no URL" })).text), []);
       const chosen = {
-        slack: await visitor.get((await visitor.get(`${add}/slack`)).location!),
+        slack: await visitor.get(`${add}?kind=slack`),
         sqs: await submit(visitor, add, { kind: "sqs" }),
       };
       for (const [kind, { text }] of Object.entries(chosen)) {

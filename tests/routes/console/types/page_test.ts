@@ -4,7 +4,7 @@ import { URL_OK, withApi, world } from "../../api/support.ts";
 import { signedIn } from "../support.ts";
 
 Deno.test(
-  "event types: search, fields as text, the raw schema, old links, and a count only where it is complete",
+  "event types: search, fields as text, the raw schema, and a count only where it is complete",
   withApi(async (api) => {
     const { platform: key, p } = await world(api), visitor = await signedIn(api, key);
     const schema = '{"properties":{"<i>":{"description":"<i>","maximum":12345678901234567890}}}';
@@ -16,15 +16,15 @@ Deno.test(
       key,
       body: { url: URL_OK, events: ["lot/*"] },
     });
-    const byOldLink = async (scope: string, rest: string): Promise<string> =>
-      (await visitor.get((await visitor.get(`/console/${scope}/catalogue${rest}`)).location!)).text;
-    const list = await byOldLink(p.tenant, "?q=HAMMER");
+    const page = async (scope: string, rest: string): Promise<string> =>
+      (await visitor.get(`/console/${scope}/event-types${rest}`)).text;
+    const list = await page(p.tenant, "?q=HAMMER");
     assert.deepEqual(list.match(/(?<=title=")[^"]+(?=" data-item)/g), ["lot/sold"]);
     assert.deepEqual([list.includes('data-field="&lt;i&gt;"'), list.includes("<i>")], [true, false]);
-    assert.equal(await byOldLink(p.tenant, "/lot%2Fsold?download=schema"), schema);
+    assert.equal(await page(p.tenant, "/view/lot%2Fsold?download=schema"), schema);
     for (const [scope, count] of [[p.tenant, "1"], [p.id], ["platform"]]) {
       assert.equal(
-        /id="subscribers".*class="count">(\d+)/s.exec(await byOldLink(scope!, "/lot%2Fsold"))?.[1],
+        /id="subscribers".*class="count">(\d+)/s.exec(await page(scope!, "/view/lot%2Fsold"))?.[1],
         count,
       );
     }
