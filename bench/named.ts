@@ -1,6 +1,7 @@
 /** `deno task bench NAME`: the benchmarks that are programs of their own. */
 
 const PROGRAMS: Readonly<Record<string, string>> = {
+  console: "./console/main.ts",
   cost: "./cost.ts",
   fairness: "./hostile/fairness/main.ts",
   fleet: "./fleet/main.ts",
@@ -12,6 +13,7 @@ const PROGRAMS: Readonly<Record<string, string>> = {
   size: "./size/main.ts",
   sources: "./sources/main.ts",
   svix: "./svix.ts",
+  troubles: "./troubles.ts",
   workers: "./workers/main.ts",
 };
 

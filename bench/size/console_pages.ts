@@ -1,4 +1,4 @@
-/** The pages that `bench size` times, below `/console`. */
+/** The pages that `bench size` and `bench console` time, below `/console`. */
 
 const below = (base: string, paths: readonly string[]): string[] => paths.map((path) => base + path);
 const STATUSES: readonly string[] = [
@@ -6,7 +6,7 @@ const STATUSES: readonly string[] = [
   ...below("?status=", ["delivered", "pending", "retrying", "failed"]),
 ];
 
-const PORTAL_PAGES: readonly string[] = [
+export const PORTAL_PAGES: readonly string[] = [
   ...below("/{tenant}", [
     "/endpoints",
     "/endpoints/new",
