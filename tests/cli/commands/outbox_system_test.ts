@@ -236,7 +236,7 @@ Deno.test(
         await admin.run("create database older");
         const PM_OUTBOX = server.url("older");
         await psql(PM_OUTBOX, `${await releasedSql()} select pylota.emit('older', null, 'order.paid', '{}')`);
-        await using waiting = spawn("pmail", { ...env, PM_OUTBOX }, ["relay"]);
+        await using waiting = spawn("pylota-webhooks", { ...env, PM_OUTBOX }, ["relay"]);
         await waiting.says(/must be upgraded.*pylota-webhooks outbox install/);
         await json({ PM_OUTBOX }, ["outbox", "install", "--yes"]);
         await waiting.says(/the database responds again/);

@@ -55,7 +55,7 @@ Deno.test("pmail import svix: a dry run waits at the service's rate limit, and s
   svix.app("acme");
   const headers = { "request-id": "req_1", "retry-after": "1" };
   service.intercept = () =>
-    service.requests.length === 1
+    service.requests.length === 2 // the first one asks for /health
       ? Response.json({ error: { code: "rate_limited" } }, { status: 429, headers })
       : Response.json({ data: [], next_cursor: null }, { headers });
   const env = { PYLOTA_URL: service.url, PYLOTA_KEY: TOKEN };

@@ -27,7 +27,7 @@ inBrowser("on a phone every cell of every table is in view, also with long URLs"
         type: `${acme.id}/event-types/view/message.received`,
         event: `events/${events[20]!.id}`,
         find: "find?q=segment",
-        scopes: "scopes",
+        tenants: "tenants",
       })
     ) {
       await page.goto(`${served.origin}/console/${path}`);
