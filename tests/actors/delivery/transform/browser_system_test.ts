@@ -24,7 +24,7 @@ inBrowser(
         editor = page.getByLabel("JavaScript");
       const shows = showing(page, "transformation");
       await signIn(page, origin, key);
-      await page.goto(`${base}/transformation?ready=slack`);
+      await page.goto(`${base}/settings/transformation?ready=slack`);
       await press("Test on the latest events");
       await shows("Output", "ready");
       await editor.fill("export default (</textarea>");
@@ -79,7 +79,7 @@ inBrowser(
         /"a guest"[^]*x-shop: north/,
       );
 
-      await page.goto(`${base}/transformation`);
+      await page.goto(`${base}/settings/transformation`);
       await editor.fill(
         'export default ({ data }) => { console.log("<b>seen</b>", data); return { cancel: true }; };',
       );
