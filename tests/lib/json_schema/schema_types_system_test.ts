@@ -341,7 +341,8 @@ Deno.test(
       unionOf(module.add(module.names.reserve(shapesOf(schema), `Case${i}Data`)))
     );
     const tried = values.map(({ value, number }, i) => `v${i}: ${types[number]} = ${pythonValue(value)}\n`);
-    const imports = "from typing import Any, Dict, List, Literal, NoReturn, TypedDict, Union\n\n\n";
+    const imports =
+      "from typing import Any, Dict, List, Literal, NoReturn, NotRequired, TypedDict, Union\n\n\n";
     const code = imports + module.takeDefinitions() + tried.join("");
     const path = await Deno.makeTempFile({ suffix: ".py" });
     try {
