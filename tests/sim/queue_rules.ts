@@ -32,9 +32,6 @@ export class QueueRules {
       if (job.kind !== "deliver" || job.endpoint !== endpoint || job.by !== undefined) {
         this.facts.violated("J4", `${key.join(" ")} is no unclaimed job of its endpoint`);
       }
-      if (changes.some((old) => old.after === null && old.key[0] === FAMILY.job && old.key[3] === key[3])) {
-        this.facts.d.tally.count("moved_to_queue");
-      }
     }
     for (const endpoint of this.#hasLostCommits ? [] : touched) {
       if (this.#jobs.get(endpoint) && !this.#wakeups.get(endpoint)) {

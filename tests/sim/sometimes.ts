@@ -23,7 +23,7 @@ export const SOMETIMES: readonly string[] = [
   "outbox_turn_extended",
   ...["code_made", "code_failed", "code_busy", "received_transformed", "output_replaced", "ended_skipped"],
   ...["throttled", "throttle_ended", "throttle_lifted", "sent_at_a_slow_rate", "attempt_made_up"],
-  ...["bell_dropped", "bell_repeated", "doorbell", "cron_missed", "swept", "moved_to_queue"],
+  ...["bell_dropped", "bell_repeated", "doorbell", "cron_missed", "swept"],
   ...["killed", "stopped", "start_failed", "poisoned"],
   ...acts.map((act) => `net_${act}`),
   ...STEP_KINDS.map((kind) => `step_${kind}`),

@@ -4,8 +4,8 @@ import { readdirSync, readFileSync } from "node:fs";
 import { DatabaseSync } from "node:sqlite";
 import { after, test } from "node:test";
 import type { Kv } from "../../../../lib/store/kv.ts";
-import { openSchema } from "../../../../migrations/versions.ts";
 import { KvU64 } from "../../../../runtimes/node/store/values.ts";
+import { migrateStore } from "../../../support/migrations.ts";
 import { checkShapes } from "../../../support/row_shapes.ts";
 import { ROOT } from "../../../support/runtime.ts";
 import { rowsOf } from "../../../support/snapshots/dump.ts";
@@ -101,7 +101,7 @@ for (const name of readdirSync(SNAPSHOTS).filter((name) => name.endsWith(".jsonl
       await askDenoKv("write", path, rows);
       const kv = await open();
       assert.deepEqual(unstamped(await all(kv)), rows);
-      await openSchema({ kv, now: () => now, jobShards: 8 });
+      await migrateStore(kv, { now: () => now });
       assert.ok((await checkShapes(kv as Deno.Kv)).has("ev"));
     }),
   );
