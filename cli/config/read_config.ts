@@ -5,7 +5,7 @@ import { isMapping } from "../../lib/json/exact_numbers.ts";
 import { nearestField } from "../../lib/json/meant_field.ts";
 import { type Entry, SECTION_NAMES, type SectionName } from "../../routes/api/config/protocol.ts";
 import { type Line, Refused } from "../command.ts";
-import type { ParsedFile } from "../files/read_documents.ts";
+import { lossWarning, type ParsedFile } from "../files/read_documents.ts";
 import { fileName } from "../files/read_file.ts";
 import type { Loss } from "../files/yaml_losses.ts";
 import { ReferencedFiles } from "../types/referenced_files.ts";
@@ -86,7 +86,10 @@ export async function readConfig(
     ...written.flatMap((entry) =>
       isMapping(entry.settings) ? [] : { path: pathOf(entry), message: "must be an object" }
     ),
-    ...losses.map(({ keys, message }) => ({ path: keys.join("."), message })),
+    ...losses.filter((one) => !one.mayBeMeant).map(({ keys, message }) => ({
+      path: keys.join("."),
+      message,
+    })),
     ...findings.faults,
     ...variables.faults,
   ]);
@@ -96,7 +99,10 @@ export async function readConfig(
     skipped: present.filter((name) => !wanted.includes(name) && entriesIn(name).length > 0),
     environment: document.environment as string | undefined,
     variables,
-    warnings: findings.warnings,
+    warnings: [
+      ...losses.filter((one) => one.mayBeMeant).map((one) => lossWarning(one, parsed.text)),
+      ...findings.warnings,
+    ],
     refuse,
   };
 }

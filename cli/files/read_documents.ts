@@ -41,6 +41,9 @@ export const lossWarning = ({ keys, offset, message }: Loss, text: string): Fiel
   message,
 });
 
+/** In a file of types, only such a loss is refused, because generated OpenAPI documents have many blank values. */
+export const changesSchema = ({ isCompared, mayBeMeant }: Loss): boolean => isCompared && !mayBeMeant;
+
 /** By the rules of a request's body, so a duplicate key is refused. @throws SyntaxError with line and column */
 function parseJsonFile(text: string): unknown {
   const problem = jsonProblem(text);

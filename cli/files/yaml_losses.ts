@@ -11,10 +11,17 @@ export interface Loss {
   /** Its position in the text. */
   offset: number;
   message: string;
+  /** It is part of a filter, `enum`, `const` or `pattern`, so it decides which events pass. */
+  isCompared: boolean;
+  /** A number such as `19.90`, which JSON reads in the same way. It is a loss only if a text was meant. */
+  mayBeMeant: boolean;
 }
 
 const QUOTE = "put the text in quotes";
 const JSON_TAG = /:(str|int|float|bool|null|map|seq)$/;
+const COMPARED = ["filter", "enum", "const", "pattern"];
+/** A version such as `1.10`, or a short hash such as `12e45`. */
+const TEXT_LIKE_NUMBER = /^((0|[1-9]\d*)\.\d+0|[1-9]\d*e\d+)$/i;
 
 /** @param parent a node that `parseYaml` has accepted, so its depth is bounded */
 export function findLosses(parent: ParsedNode | null, text: string, path: readonly string[] = []): Loss[] {
@@ -24,10 +31,22 @@ export function findLosses(parent: ParsedNode | null, text: string, path: readon
     ? parent.items.map(({ key, value }) => ({ name: (key as Scalar.Parsed).source, start: key, value }))
     : [];
   return members.flatMap(({ name, start, value }) => {
-    const keys = [...path, name], message = lossIn(value, name, text);
-    return message === null ? findLosses(value, text, keys) : { keys, offset: start.range[0], message };
+    const keys = [...path, name], isCompared = comparesWithEvents(keys);
+    const mayBeMeant = isCompared && isTextLikeNumber(value) && !/^\$[gl]te?$/.test(name);
+    const message = mayBeMeant
+      ? `is read as a number: write it in its shortest form, or ${QUOTE}`
+      : lossIn(value, name, text);
+    if (message === null) return findLosses(value, text, keys);
+    return { keys, offset: start.range[0], message, isCompared, mayBeMeant };
   });
 }
+
+const comparesWithEvents = (keys: readonly string[]): boolean =>
+  !keys.includes("example") && !keys.includes("examples") &&
+  keys.some((key, i) => i > 1 && COMPARED.includes(key) && keys[i - 1] !== "properties");
+
+const isTextLikeNumber = (node: ParsedNode | null): boolean =>
+  isScalar(node) && typeof node.value === "number" && !node.tag && TEXT_LIKE_NUMBER.test(node.source);
 
 function lossIn(node: ParsedNode | null, key: string, text: string): string | null {
   if (node === null) {

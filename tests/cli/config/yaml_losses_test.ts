@@ -1,4 +1,4 @@
-/** YAML that does not mean what was typed is refused in a configuration, and gets a warning in a file of types. */
+/** YAML that does not mean what was typed is refused, unless a file of types has it outside its rules. */
 import assert from "node:assert/strict";
 import { URL_OK } from "../../routes/api/support.ts";
 import { read, refusalOf } from "../types/support.ts";
@@ -103,23 +103,42 @@ Deno.test(
   }),
 );
 
+const referringTo = (schemas: string) => ({
+  "api.yaml":
+    "openapi: 3.1.0\ninfo:\n title:\nwebhooks: {a: {post: {requestBody: {content: {application/json: {schema: {$ref: 'b.yaml#/paint/schema'}}}}}}}",
+  "b.yaml": schemas,
+});
+
+Deno.test("types push: a lost value in an enum or a const is refused, also in a referenced file", async () => {
+  assert.match(await refusalOf({ "t.yaml": COLORS }), /line 5, column 9: paint.schema.enum.1 has no value/);
+  assert.match(
+    await refusalOf({ "t.yaml": "a: {schema: {enum: [+4930123]}}" }),
+    /enum.0 is read as a number/,
+  );
+  assert.match(await refusalOf({ "t.yaml": "a: {schema: {const: 0x1F}}" }), /const is read as a number/);
+  assert.match(await refusalOf(referringTo(COLORS)), /b.yaml, line 5, column 9: paint.schema.enum.1 has no/);
+  assert.match(await refusalOf({ "t.yaml": "a:\n schema:\n  $ref: #/$defs/b" }), /# in quotes/);
+});
+
+Deno.test("types push: any other blank value gets a warning, also in a referenced file", async () => {
+  const blank = "paint:\n  schema:\n    properties:\n      enum:\n        default:\n";
+  const pathsOf = async (files) => (await read(files)).warnings.map(({ path }) => path).join(" ");
+  const path = "paint.schema.properties.enum.default";
+  assert.equal(await pathsOf({ "t.yaml": `bare:\n---\n${blank}` }), `line 7, column 9: ${path}`);
+  assert.match(await pathsOf(referringTo(blank)), new RegExp(`^\\S+b.yaml, line 5, column 9: ${path}$`));
+});
+
 Deno.test(
-  "types push: a blank value gets a warning, also in a referenced file",
+  "config and types push: a version or a hash that is compared as a number gets a warning",
   withOperator(async (o) => {
-    const { json } = await o.expect(0, "types push", `bare:\n---\n${COLORS}`);
-    assert.deepEqual(json.warnings.map(({ path }: { path: string }) => path), [
-      "line 7, column 9: paint.schema.enum.1",
+    const filter = "filter: {version: 1.10, commit: 12e3, share: 1.5, price: {$gt: 19.90}}";
+    const { json } = await o.expect(0, "config apply", endpoint(filter));
+    assert.deepEqual(json.warnings.flatMap(({ path }) => /^line .*filter.(.*)/.exec(path)?.[1] ?? []), [
+      "version",
+      "commit",
     ]);
-    assert.match(await refusalOf({ "t.yaml": "a:\n schema:\n  $ref: #/$defs/b" }), /# in quotes/);
-    const { warnings } = await read({
-      "api.yaml":
-        "openapi: 3.1.0\ninfo:\n title:\nwebhooks: {a: {post: {requestBody: {content: {application/json: {schema: {$ref: 'b.yaml#/paint/schema'}}}}}}}",
-      "b.yaml": COLORS,
-    });
-    assert.match(
-      warnings.map(({ path }) => path).join(" "),
-      /^\S+b.yaml, line 5, column 9: paint.schema.enum.1$/,
-    );
+    const { warnings } = await read({ "t.yaml": "a: {schema: {enum: [{v: 1.10}]}, example: {v: 1.10}}" });
+    assert.deepEqual(warnings.map(({ path }) => path), ["line 1, column 22: a.schema.enum.0.v"]);
   }),
 );
 
