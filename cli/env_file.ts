@@ -2,6 +2,7 @@
 import { readFileSync, statSync } from "node:fs";
 import { resolve } from "node:path";
 import { OperatorError } from "../lib/errors.ts";
+import { meantName } from "../lib/settings/variable_names.ts";
 import { decodeUtf8 } from "../lib/text/utf8.ts";
 import { DOUBTFUL_COMMENT, type EnvLine, envLines } from "./env_lines.ts";
 import { TARGET_VARIABLE } from "./names.ts";
@@ -120,7 +121,10 @@ function addAssignments(
 
 /** A setting has one line, and a comment may follow it in any form. */
 function settingFault({ name, value, fault }: EnvLine, earlier: Assignment | undefined): string | null {
-  if (/^pm_/i.test(name) && !name.startsWith("PM_")) return `must be written ${name.toUpperCase()}`;
+  const capitals = name.toUpperCase();
+  if (capitals.startsWith("PM_") && !name.startsWith("PM_")) {
+    return `must be written ${meantName(capitals) ?? capitals}`;
+  }
   if (fault !== null && fault !== DOUBTFUL_COMMENT) return fault;
   if (value.includes("\n")) return "lacks its closing quote";
   if (value.startsWith("~/")) return "begins with ~, which is not expanded. Write the whole path";

@@ -61,7 +61,7 @@ export function checkNames(
     if (FILE_VARIABLES.includes(name)) continue;
     if (name === same) checked.own[name] = text;
     else if (name.startsWith("PM_")) {
-      const meant = guessedName(name) ?? misspeltName(name);
+      const meant = meantName(name);
       if (meant === null && allowsForeign) continue;
       const ofDatabase = name.includes("OUTBOX") ? "PM_OUTBOX" : "PM_STORE";
       checked.faults.push(
@@ -75,6 +75,9 @@ export function checkNames(
   }
   return checked;
 }
+
+/** The variable that a `PM_*` name in capitals stands for. Null: it resembles none. */
+export const meantName = (name: string): string | null => guessedName(name) ?? misspeltName(name);
 
 function guessedName(name: string): string | null {
   const guess = TARGET_GUESSES.find(([pattern]) => pattern.test(name));

@@ -81,6 +81,7 @@ Deno.test("env file: what would be misread is refused with its line, and without
     ['PM_STORE="hunter2\\"x"', /line 2: PM_STORE .* backslash.* single quotes/],
     ["PM_STORE=“hunter2”", /line 2: PM_STORE is in quotes of the wrong kind/],
     ["pm_store=hunter2", /line 2: pm_store must be written PM_STORE/],
+    ["pm_kv_path=hunter2", /line 2: pm_kv_path must be written PM_STORE/],
     ["PM_STORE=~/hunter2", /line 2: PM_STORE begins with ~/],
     ["PM_STORE=${hunter2}", /line 2: PM_STORE holds a \$ substitution/],
     ['PM_STORE="$hunter2"', /line 2: PM_STORE holds a \$ substitution/],
