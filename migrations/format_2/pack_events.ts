@@ -1,36 +1,40 @@
 /**
  * Rewrites the events that release 0.1.0 stored as objects into bytes. Their envelopes stay byte for byte (O3).
  *
- * That release could not share a store with a later one, so its events are the oldest. Where the oldest events are later
- * ones, the others are not read. An erased event proves nothing, because the erasure has rewritten its row. Any other store
- * is read to its end, for an application may have kept the `mod.ts` of that release.
+ * Every event is read, because an application's `mod.ts` of that release never looked at the store's version. It may have
+ * added its objects among later events.
  */
 import type { EventKey } from "../../lib/ids.ts";
 import { change } from "../../lib/store/commit/change.ts";
-import { encodeEvent, encodeEventRow, eventRowOf } from "../../lib/store/events/event_row.ts";
+import { encodeEvent, encodeEventRow } from "../../lib/store/events/event_row.ts";
 import { after, type KvKey } from "../../lib/store/key.ts";
-import { type KvEntry, setRow, type Write } from "../../lib/store/kv.ts";
+import { BULK_ROWS, type KvEntry, setRow, type Write } from "../../lib/store/kv.ts";
 import { eventKeys, type EventRow } from "../../lib/store/rows/events.ts";
 import type { Migration, MigrationDeps } from "../runner.ts";
 
 type Row = KvEntry<unknown>;
 
+/** A step ends when it has found so many objects, or has read so many events. */
 export const EVENTS_PER_STEP = 200;
+const MAX_READ_PER_STEP = 10_000;
 
 const isPacked = ({ value }: { value: unknown }): boolean => value instanceof Uint8Array;
 const keyOf = ({ key }: Row): EventKey => key[1] as EventKey;
 
-export const packEvents: Migration<{ start: KvKey; hasOld: boolean }> = {
+export const packEvents: Migration<{ start: KvKey }> = {
   name: "event_rows",
   isNeedless: ({ version, raised_at }) => raised_at === undefined && version > 1,
   async step(d, cursor) {
     const prefix = eventKeys.events(), range = cursor === null ? { prefix } : { prefix, start: cursor.start };
-    const rows = await Array.fromAsync(d.kv.list<unknown>(range, { limit: EVENTS_PER_STEP }));
-    const old = rows.filter((row) => !isPacked(row)), hasOld = cursor?.hasOld || old.length > 0;
-    const isLater = (row: Row): boolean => !eventRowOf(keyOf(row), row.value)!.erased;
-    if (rows.length === 0 || !hasOld && rows.some(isLater)) return null;
+    const old: Row[] = [];
+    let rows = 0, last: KvKey | undefined;
+    for await (const row of d.kv.list<unknown>(range, { limit: MAX_READ_PER_STEP, batchSize: BULK_ROWS })) {
+      rows++;
+      last = row.key;
+      if (!isPacked(row) && old.push(row) === EVENTS_PER_STEP) break;
+    }
     await Promise.all(old.map((row) => pack(d, row)));
-    return { next: { start: after(rows.at(-1)!.key), hasOld }, rows: rows.length };
+    return last === undefined ? null : { next: { start: after(last) }, rows };
   },
 };
 

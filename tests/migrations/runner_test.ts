@@ -68,12 +68,12 @@ Deno.test("migration: an erasure between the read and the commit is not undone",
   assert.ok(eventRowOf(event.key[1], (await store.get(event.key)).value).erased);
 });
 
-Deno.test("migration: old events are found behind a page of erased ones, and behind later ones", async () => {
+Deno.test("migration: old events are found behind erased and later ones", async () => {
   using kv = await openMemoryStore();
   await writeOldBacklog(kv, { ...BACKLOG, count: 4 * EVENTS_PER_STEP });
   const events = await eventsIn(kv);
   for (const event of events.slice(0, EVENTS_PER_STEP)) await erase(kv, event);
-  for (const { key, value } of events.slice(EVENTS_PER_STEP + 1, -1)) {
+  for (const { key, value } of events.slice(EVENTS_PER_STEP, -1)) {
     await kv.set(key, encodeEventRow(key[1], value));
   }
   await migrateStore(kv);
@@ -85,6 +85,11 @@ Deno.test("migration: a store of a recent release is not scanned, and a migrated
   await writeOldBacklog(store, BACKLOG);
   await migrateStore(store);
   await store.delete(storeKeys.migrations()); // What is left is a raised store with all flags of the previous release.
+  await migrateStore(store, { progressed: ({ name }) => assert.equal(name, "event_rows") });
+
+  await store.delete(storeKeys.migrations());
+  const { raised_at: _, ...neverRaised } = (await store.get(storeKeys.schema())).value;
+  await store.set(storeKeys.schema(), neverRaised);
   await migrateStore(store, { progressed: ({ name }) => assert.fail(`${name} has read a page`) });
 
   await store.set(storeKeys.schema(), { version: 10, job_shards: 1, raised_at: 0 }); // The progress is not in this row.
