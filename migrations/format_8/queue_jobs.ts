@@ -17,13 +17,15 @@ type Row = KvEntry<DeliverJob>;
 
 /** Enough to get past the claims and Fanout jobs that a busy service adds between two steps. */
 const ROWS_PER_STEP = 1_000;
+/** More of them may exceed the size of a commit. */
+const MAX_JOBS_PER_COMMIT = 100;
 
 /** The cursor is a key in the shards, and after those `parked`. A step whose commit conflicts is repeated. */
 export const queueJobs: Migration<KvKey | "parked"> = {
   name: "job_queues",
   isNeedless: (row) => hasFlag(row, "jobs_queued"),
   async step(d, cursor) {
-    const limit = d.checksPerCommit;
+    const limit = Math.min(MAX_JOBS_PER_COMMIT, d.checksPerCommit);
     if (cursor !== "parked") {
       const start = cursor ?? jobKeys.jobsOfShard(0);
       const old: Row[] = [];

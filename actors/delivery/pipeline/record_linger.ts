@@ -14,6 +14,9 @@ import { asksToDisable } from "../model/delivery_control.ts";
 export const RECORD_LINGER_MS = 100;
 /** So many results are worth a commit. The limit also bounds the payloads that they keep in memory. */
 export const MAX_LINGERING = 64;
+/** So many small results of a resend count as one. Nobody waits for them, and they come by the thousand. */
+export const RESENT_PER_RESULT = 3;
+const MAX_SMALL_BYTES = 64_000;
 /** The limit once a failure is among them, because its retry is scheduled only when it is recorded. */
 export const MAX_LINGERING_WITH_FAILURE = 4;
 
@@ -38,6 +41,11 @@ function isAwaited(result: Result): boolean {
   return !isOrdinary(result) || line !== undefined || state !== null && !isOfBulkResend(item);
 }
 
+function weightOf({ kind, delivery: { item } }: Result): number {
+  const isSmall = item.bytes !== undefined && item.bytes <= MAX_SMALL_BYTES;
+  return kind === "succeeded" && isOfBulkResend(item) && isSmall ? 1 / RESENT_PER_RESULT : 1;
+}
+
 export class RecordLinger {
   #until = -Infinity;
   #results = 0;
@@ -51,7 +59,8 @@ export class RecordLinger {
   holds(result: Result): boolean {
     const leftMs = this.#until - this.d.clock();
     if (result.kind === "failed") this.#limit = MAX_LINGERING_WITH_FAILURE;
-    if (leftMs <= 0 || isAwaited(result) || asksToDisable(result) || ++this.#results >= this.#limit) {
+    this.#results += weightOf(result);
+    if (leftMs <= 0 || isAwaited(result) || asksToDisable(result) || this.#results >= this.#limit) {
       return false;
     }
     this.#timer ??= this.d.timers.after(leftMs, this.expired);

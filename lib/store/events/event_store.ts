@@ -161,6 +161,7 @@ async function findRows(
     for await (const entry of kv.list({ start, end }, { limit: missing.size * 2, batchSize: 500 })) {
       const key = entry.key[1] as EventKey;
       if (missing.delete(key)) take(key, entry.value);
+      if (missing.size === 0) break;
     }
   }
   for (const { key, value } of await getAll(kv, [...missing].map(eventKeys.event))) {

@@ -43,7 +43,7 @@ export interface NewRun {
 }
 
 /** More runs in one commit would exceed its size, or hold up the commits of others. A place in a line costs more. */
-const MAX_PER_COMMIT = 200, MAX_ORDERED_PER_COMMIT = 24;
+const MAX_PER_COMMIT = 334, MAX_ORDERED_PER_COMMIT = 24;
 
 /** Removes as many leading runs from the list as one commit with `maxChecks` takes, and returns them. */
 export function takeCommit<T extends NewRun>({ row }: Target, runs: T[], maxChecks: number): T[] {

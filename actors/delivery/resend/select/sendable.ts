@@ -26,8 +26,8 @@ export interface JudgedEvent {
   verdict: "sendable" | "erased" | "unwanted" | "undecided";
 }
 
-/** One range read returns so many, and shows that the range has ended. */
-const EVENTS_PER_READ = 400;
+/** One range read returns so many. */
+const EVENTS_PER_READ = 500;
 
 export const seenBy = ({ row }: Pick<Target, "row">) => (event: StoredRow): boolean =>
   inScope({ ...event, about: null }, row);

@@ -4,7 +4,6 @@ import { AddressError, addressOf, isPostgresUrl, shownAddress } from "../../../p
 import type { Connection, ConnectionOptions } from "../../../postgres/connection.ts";
 import { openWithBackoff } from "../../../postgres/login/login_backoff.ts";
 import type { Sockets } from "../../../postgres/sockets.ts";
-import { MAX_CHECKS_PER_COMMIT } from "../../kv.ts";
 import type { StoreDriver, StorePorts } from "../driver.ts";
 import { overNetwork } from "../over_network.ts";
 import { Bells } from "./bells.ts";
@@ -19,6 +18,7 @@ import { Layout } from "./schema/layout.ts";
 import { ServerClock } from "./clock.ts";
 import { Session } from "./session.ts";
 import { prepare } from "./statements.ts";
+import { MAX_CHECKS } from "./commit/operation.ts";
 import { Versions } from "./commit/versions.ts";
 
 /** An instance has so many readers, and as many writers. One more connection carries the bells. The second writer is there in case the first is cut off. */
@@ -55,7 +55,7 @@ export const postgresDriver = (sockets: Sockets, endOfTurn: EndOfTurn): StoreDri
     const sessions = [...readers.sessions, ...writers.sessions, bells.session];
     return {
       kv,
-      checks: MAX_CHECKS_PER_COMMIT - 1, // each commit has a witness
+      checks: MAX_CHECKS - 1, // each commit has a witness
       missingConnections: () => sessions.filter(({ isRefused }) => isRefused).length,
       silence: (kind) => ({ ...answers.silence(kind), why: whyAway(pools[kind], ports) }),
       time,

@@ -39,10 +39,15 @@ interface Batch {
 type BatchRow = [...Row, range?: number];
 
 /** Bounds a statement's time and memory. A read of more rows has a statement to itself. */
-const MAX_ROWS_PER_BATCH = 512;
-/** These families hold only pointers, so that many of their rows count as one. */
-const POINTER_FAMILIES: ReadonlySet<string> = new Set(["endpoint_of", "job_wake"]);
-const POINTERS_PER_ROW = 32;
+const MAX_ROWS_PER_BATCH = 1_024;
+/** So many rows of these families count as one, because they are pointers, marks or states. */
+const SMALL_ROWS: Readonly<Record<string, number>> = {
+  endpoint_of: 32,
+  job_wake: 32,
+  missed: 32,
+  undelivered: 32,
+  pair: 4,
+};
 /** Callers decode their rows, so a large result is handed out over several turns (L1). */
 const MAX_BYTES_PER_TURN = 256 * 1_024;
 /** A caller needs fewer turns of the microtask queue than this from a result to its next reads. */
@@ -72,7 +77,7 @@ export class ReadBatcher {
   /** The first rows of a range. Ranges in reverse are rare, and are not batched. @throws StoreError */
   list(range: Range, reverse: boolean): Promise<Row[]> {
     if (reverse) return this.#listAlone("list_back", range);
-    const rows = POINTER_FAMILIES.has(familyOf(range.start)) ? range.limit / POINTERS_PER_ROW : range.limit;
+    const rows = range.limit / (SMALL_ROWS[familyOf(range.start)] ?? 1);
     return new Promise((resolve, reject) =>
       this.#batchFor(Math.ceil(rows)).ranges.push({ query: range, resolve, reject })
     );

@@ -5,7 +5,7 @@ import { pgFaultOf } from "../../../../postgres/faults.ts";
 import type { Timers } from "../../../../runtime/ports.ts";
 import { backoffMs, pause } from "../../../../runtime/waits.ts";
 import type { KvKey } from "../../../key.ts";
-import { type Atomic, type Check, MAX_CHECKS_PER_COMMIT } from "../../../kv.ts";
+import type { Atomic, Check } from "../../../kv.ts";
 import { StoreError } from "../../../faults/store_fault.ts";
 import { encodeKey } from "../../key_bytes.ts";
 import { type Mutated, refuse, refuseDelay, refuseExpiry } from "../../refusals.ts";
@@ -17,6 +17,9 @@ import { familyOf, type Layout } from "../schema/layout.ts";
 import { countedBytes, encodeValue, stampOf } from "../values.ts";
 import { type CommitRow, parametersOfSteps } from "./parameters.ts";
 import type { Versions } from "./versions.ts";
+
+/** More than Deno KV takes. Each resent delivery is recorded under a check, and so many fill a commit's other limits. */
+export const MAX_CHECKS = 250;
 
 /** Why nothing was written: the results of `commit_steps` (`schema/commit.sql`), and two commits that waited for each other. */
 const CHECK_FAILED = 0n, EXISTS = -1n, OVERTAKEN = -2n, BEHIND = -3n, DEADLOCK = -4n;
@@ -93,7 +96,7 @@ export class Operation implements Atomic {
 
   /** @throws TypeError, StoreError: `held` when somebody keeps one of its rows, or keeps overtaking it */
   async commit(): ReturnType<Atomic["commit"]> {
-    refuse(this.#checks, this.#mutations, MAX_CHECKS_PER_COMMIT);
+    refuse(this.#checks, this.#mutations, MAX_CHECKS);
     if (this.#isContradictory) return { ok: false };
     const { bells, versions, timers } = this.d;
     // Two commits that take their keys in the same order do not wait for each other.
