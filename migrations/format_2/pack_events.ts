@@ -8,7 +8,7 @@ import type { EventKey } from "../../lib/ids.ts";
 import { change } from "../../lib/store/commit/change.ts";
 import { encodeEvent, encodeEventRow } from "../../lib/store/events/event_row.ts";
 import { after, type KvKey } from "../../lib/store/key.ts";
-import { BULK_ROWS, type KvEntry, setRow, type Write } from "../../lib/store/kv.ts";
+import { type KvEntry, setRow, type Write } from "../../lib/store/kv.ts";
 import { eventKeys, type EventRow } from "../../lib/store/rows/events.ts";
 import type { Migration, MigrationDeps } from "../runner.ts";
 
@@ -16,7 +16,7 @@ type Row = KvEntry<unknown>;
 
 /** A step ends when it has found so many objects, or has read so many events. */
 export const EVENTS_PER_STEP = 200;
-const MAX_READ_PER_STEP = 10_000;
+const MAX_READ_PER_STEP = 5_000;
 
 const isPacked = ({ value }: { value: unknown }): boolean => value instanceof Uint8Array;
 const keyOf = ({ key }: Row): EventKey => key[1] as EventKey;
@@ -28,7 +28,9 @@ export const packEvents: Migration<{ start: KvKey }> = {
     const prefix = eventKeys.events(), range = cursor === null ? { prefix } : { prefix, start: cursor.start };
     const old: Row[] = [];
     let rows = 0, last: KvKey | undefined;
-    for await (const row of d.kv.list<unknown>(range, { limit: MAX_READ_PER_STEP, batchSize: BULK_ROWS })) {
+    for await (
+      const row of d.kv.list<unknown>(range, { limit: MAX_READ_PER_STEP, batchSize: EVENTS_PER_STEP })
+    ) {
       rows++;
       last = row.key;
       if (!isPacked(row) && old.push(row) === EVENTS_PER_STEP) break;

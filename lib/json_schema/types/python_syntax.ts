@@ -9,11 +9,9 @@ const AWKWARD = new Set(
     "if import in is lambda nonlocal not or pass raise return try while with yield").split(" "),
 );
 
-const TYPING =
+const TYPING = (
   "Any Dict Iterable List Literal Mapping NoReturn NotRequired Optional TYPE_CHECKING TypedDict Union overload"
-    .split(
-      " ",
-    );
+).split(" ");
 /** No generated type may have one of these names. */
 export const RESERVED_NAMES: readonly string[] = ["False", "None", "True", "Decimal", ...TYPING];
 

@@ -36,7 +36,6 @@ export interface Abilities {
   readonly jobShards: number;
 }
 
-/** What a driver needs of its surroundings. */
 /** How far a migration has come. */
 export interface Progress {
   name: string;
@@ -45,6 +44,7 @@ export interface Progress {
   isDone: boolean;
 }
 
+/** What a driver needs of its surroundings. */
 export interface StorePorts {
   timers: Timers;
   /** Unix ms. */

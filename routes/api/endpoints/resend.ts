@@ -108,7 +108,9 @@ const resendShown = z.object({
   gone: z.int().meta({
     description: "Events that were skipped, cancelled or erased, or are no longer subscribed to.",
   }),
-  waiting: z.int(),
+  waiting: z.int().meta({
+    description: "Not sent yet. A cancelled resend sends only those that it has queued.",
+  }),
   created_at: instantShown,
 });
 export type ResendShown = z.output<typeof resendShown>;

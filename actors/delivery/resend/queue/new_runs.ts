@@ -42,17 +42,19 @@ export interface NewRun {
   sharesCheck?: true;
 }
 
-/** More runs in one commit would exceed its size, or hold up the commits of others. A place in a line costs more. */
-const MAX_PER_COMMIT = 334, MAX_ORDERED_PER_COMMIT = 24;
+/** More would exceed a commit's size, together with the jobs. A place in a line costs more than a state. */
+const MAX_STATE_WRITES = 800, MAX_ORDERED_PER_COMMIT = 24;
 
 /** Removes as many leading runs from the list as one commit with `maxChecks` takes, and returns them. */
 export function takeCommit<T extends NewRun>({ row }: Target, runs: T[], maxChecks: number): T[] {
   const isOrdered = orderOf(row) !== null, names = new Set<string>();
-  let count = 0;
-  for (const run of runs.slice(0, isOrdered ? MAX_ORDERED_PER_COMMIT : MAX_PER_COMMIT)) {
+  let count = 0, writes = 0;
+  for (const run of isOrdered ? runs.slice(0, MAX_ORDERED_PER_COMMIT) : runs) {
+    const before = run.state.row;
+    writes += stateWrites(row.id, itemOf(run), before).length + Number(before !== null && retryWaits(before));
     for (const check of checksOf(row.id, run)) names.add(checkName(check));
     if (isOrdered) names.add(`line ${run.event.kind} ${run.event.tenant} ${run.event.owner}`);
-    if (names.size > maxChecks) break;
+    if (names.size > maxChecks || writes > MAX_STATE_WRITES) break;
     count++;
   }
   return runs.splice(0, count);

@@ -149,7 +149,7 @@ export class Recoveries {
       };
     });
     if (row.pages !== undefined) this.d.directory.invalidate();
-    if (to === "running") this.#drive(row);
+    this.#drive(row);
     return row;
   }
 

@@ -56,10 +56,13 @@ export async function step(
     ]),
     d.directory.refresh(),
   ]);
-  if (row?.state !== "running") return "over";
-  const context = { afterConflict, replays, catchUp };
-  return await new Step(row, versionstamp!, context, d).run(await d.directory.endpoint(endpoint));
+  if (row === null || !hasWork(row)) return "over";
+  const next = new Step(row, versionstamp!, { afterConflict, replays, catchUp }, d);
+  return await (row.state === "running" ? next.run(await d.directory.endpoint(endpoint)) : next.countRest());
 }
+
+/** After a pause, a stop or a cancellation the queued events are still sent, and their results are counted. */
+const hasWork = ({ state, open }: RecoveryRow): boolean => state === "running" || open.length > 0;
 
 interface Context {
   afterConflict: boolean;
@@ -90,6 +93,12 @@ class Step {
     if (isOff) return await this.#commit(stopped(row, isDeleted ? "deleted" : "disabled"));
     if (row.pages === undefined) return await this.#refill(target);
     return await (this.#isAllQueued ? this.#watchPages() : this.#queueInOrder(target));
+  }
+
+  async countRest(): Promise<Outcome> {
+    const current = await withResults(this.row, this.d.kv);
+    if (current.open.length === this.row.open.length) return "waits";
+    return await this.#commit(current) === "over" ? "over" : SECOND_MS;
   }
 
   /** Fills the window again, once half of it is free. */
@@ -193,7 +202,7 @@ class Step {
     if (!settled.ok) return (await d.kv.get(key)).versionstamp === this.versionstamp ? "conflict" : "over";
     this.row = row;
     this.versionstamp = settled.versionstamp;
-    return row.state === "running" ? "moved" : "over";
+    return hasWork(row) ? "moved" : "over";
   }
 }
 

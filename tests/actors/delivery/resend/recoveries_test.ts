@@ -158,14 +158,15 @@ Deno.test("recovery: pause, resume, cancel", () =>
     const tenant = await w.tenant(),
       endpoint = await w.endpoint(tenant, URL, { max_per_second: events / 10 });
     await miss(w, tenant, endpoint.id, events);
-    const { id } = await w.done(recoveriesOf(w).start(endpoint.id, ALL));
+    const row = await w.done(recoveriesOf(w).start(endpoint.id, ALL));
     const change = (what: "pause" | "resume" | "cancel") =>
-      w.done(recoveriesOf(w).change(endpoint.id, id, what));
+      w.done(recoveriesOf(w).change(endpoint.id, row.id, what));
     await w.advance(SECOND_MS);
     assert.equal((await change("pause")).state, "paused");
     await w.advance(sized(15, 60) * SECOND_MS);
     const paused = w.net.received.length;
     assert.ok(paused > 0 && paused < 0.5 * events, `${paused} were sent`);
+    assert.equal((await now(w, row)).delivered, paused, "what was queued before the pause is counted");
     await w.first.system.sweep();
     await w.advance(sized(15, 60) * SECOND_MS);
     assert.equal(w.net.received.length, paused);
@@ -175,6 +176,7 @@ Deno.test("recovery: pause, resume, cancel", () =>
     ]);
     await w.advance(sized(15, 60) * SECOND_MS);
     assert.ok(w.net.received.length < 0.6 * events);
+    assert.equal((await now(w, row)).delivered, w.net.received.length);
     await assert.rejects(change("resume"), ({ status }: ApiError) => status === 409);
     assert.deepEqual((await recoveriesOf(w).of(endpoint.id)).map(({ state }) => state), ["cancelled"]);
   }));
