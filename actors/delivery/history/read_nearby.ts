@@ -14,12 +14,11 @@ export function spanOf(keys: readonly Key<unknown>[]): number {
 /** As `getAll`, for one key or more. It falls back to that for keys behind too many other rows. */
 export async function readNearby<T>(kv: Kv, wanted: readonly Key<T>[]): Promise<KvEntryMaybe<T>[]> {
   const sorted = wanted.toSorted((a, b) => positionOf(a) < positionOf(b) ? -1 : 1), limit = 2 * wanted.length;
-  const rows: KvEntryMaybe<T>[] = await Array.fromAsync(
-    kv.list({ start: sorted[0]!, end: after(sorted.at(-1)!) }, {
-      limit,
-      batchSize: Math.min(limit, BULK_ROWS),
-    }),
-  );
+  const range = { start: sorted[0]!, end: after(sorted.at(-1)!) }, rows: KvEntryMaybe<T>[] = [];
+  for await (const row of kv.list(range, { limit, batchSize: Math.min(limit, BULK_ROWS) })) {
+    rows.push(row);
+    if (positionOf(row.key) === positionOf(sorted.at(-1)!)) break; // No read is needed to see the range end.
+  }
   if (rows.length === limit) {
     const reached = positionOf(rows.at(-1)!.key);
     rows.push(...await getAll(kv, sorted.filter((key) => positionOf(key) > reached)));

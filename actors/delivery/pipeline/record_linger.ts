@@ -15,7 +15,7 @@ export const RECORD_LINGER_MS = 100;
 /** So many results are worth a commit. The limit also bounds the payloads that they keep in memory. */
 export const MAX_LINGERING = 64;
 /** So many small results of a resend count as one. Nobody waits for them, and they come by the thousand. */
-export const RESENT_PER_RESULT = 3;
+export const RESENT_PER_RESULT = 2.5;
 const MAX_SMALL_BYTES = 64_000;
 /** The limit once a failure is among them, because its retry is scheduled only when it is recorded. */
 export const MAX_LINGERING_WITH_FAILURE = 4;
@@ -57,9 +57,11 @@ export class RecordLinger {
 
   /** Whether the result waits for a later commit. */
   holds(result: Result): boolean {
-    const leftMs = this.#until - this.d.clock();
+    const { clock, recordLingerMs } = this.d, weight = weightOf(result);
+    if (weight < 1 && this.#results === 0) this.#until = clock() + recordLingerMs; // also after a pause
+    const leftMs = this.#until - clock();
     if (result.kind === "failed") this.#limit = MAX_LINGERING_WITH_FAILURE;
-    this.#results += weightOf(result);
+    this.#results += weight;
     if (leftMs <= 0 || isAwaited(result) || asksToDisable(result) || this.#results >= this.#limit) {
       return false;
     }

@@ -13,7 +13,7 @@ export const MAX_SCANNED = 50_000;
 /** A recovery begins with so many events, because the endpoint may still be broken. */
 export const FIRST_WINDOW = 24;
 /** From then on it queues what the endpoint accepts in this time. A pause or a stop cannot take that back. */
-export const QUEUED_AHEAD_MS = 2 * SECOND_MS;
+export const QUEUED_AHEAD_MS = SECOND_MS;
 /** So many failures in a row stop a recovery. */
 export const FAILURES_TO_STOP = 10;
 /** The recoveries that may run at one endpoint. */

@@ -17,7 +17,7 @@ import {
 } from "../../ids.ts";
 import { MAX_ENVELOPE_BYTES } from "../../limits.ts";
 import { after } from "../key.ts";
-import { getAll, type Kv, MAX_GET_MANY_KEYS, setRow, type Write } from "../kv.ts";
+import { BULK_ROWS, getAll, type Kv, MAX_GET_MANY_KEYS, setRow, type Write } from "../kv.ts";
 import { type EventAlias, type EventIndexRow, eventKeys, type EventRow } from "../rows/events.ts";
 import { bareBody } from "../../events/bare_body.ts";
 import { ENDPOINT_EVENTS, type MatchEvent } from "../../events/match.ts";
@@ -146,6 +146,8 @@ export async function loadLeadingEvents(
 export const isLarge = (row: StoredRow): boolean =>
   row.kind === "source" && row.bodyBytes > MAX_ENVELOPE_BYTES;
 
+const FEW_EVENTS = 2 * MAX_GET_MANY_KEYS;
+
 async function findRows(
   kv: Kv,
   wanted: readonly EventKey[],
@@ -158,7 +160,9 @@ async function findRows(
     // lie between.
     const sorted = [...missing].sort();
     const start = eventKeys.event(sorted[0]!), end = after(eventKeys.event(sorted.at(-1)!));
-    for await (const entry of kv.list({ start, end }, { limit: missing.size * 2, batchSize: 500 })) {
+    // What it misses of a few events takes one more call, so those leave no room for others.
+    const limit = sorted.length <= FEW_EVENTS ? sorted.length : 2 * sorted.length;
+    for await (const entry of kv.list({ start, end }, { limit, batchSize: BULK_ROWS })) {
       const key = entry.key[1] as EventKey;
       if (missing.delete(key)) take(key, entry.value);
       if (missing.size === 0) break;

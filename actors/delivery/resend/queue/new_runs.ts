@@ -9,7 +9,7 @@ import { deliverWrites } from "../../../../lib/store/jobs/jobs.ts";
 import { type Check, setRow, type Write } from "../../../../lib/store/kv.ts";
 import { orderOf } from "../../../../lib/store/orders.ts";
 import { attemptKeys, type DeliveryState } from "../../../../lib/store/rows/attempts.ts";
-import { type DeliverItem, KEEP_OFF_MS } from "../../../../lib/store/rows/jobs.ts";
+import { type DeliverItem, KEEP_OFF_MS, MAX_ITEMS_PER_JOB } from "../../../../lib/store/rows/jobs.ts";
 import type { PlaceRow } from "../../../../lib/store/rows/order.ts";
 import { recoveryKeys } from "../../../../lib/store/rows/recoveries.ts";
 import { longestAttemptMs } from "../../attempts/attempt_rules.ts";
@@ -57,8 +57,12 @@ export function takeCommit<T extends NewRun>({ row }: Target, runs: T[], maxChec
     if (names.size > maxChecks || writes > MAX_STATE_WRITES) break;
     count++;
   }
-  return runs.splice(0, count);
+  return runs.splice(0, count < runs.length ? inWholeJobs(count) : count);
 }
+
+/** Rounds a number of deliveries down to full jobs, which share their reads best. */
+export const inWholeJobs = (count: number): number =>
+  count < 2 * MAX_ITEMS_PER_JOB ? count : count - count % MAX_ITEMS_PER_JOB;
 
 const checksOf = (endpoint: EndpointId, { event, state, sharesCheck }: NewRun): Check[] =>
   sharesCheck ? [] : stateChecks(endpoint, event.key, state);

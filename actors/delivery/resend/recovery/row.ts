@@ -1,5 +1,5 @@
 /** The row of a recovery: how it begins, what it selects, and how its figures are brought up to date. */
-import { type EndpointId, type EventKey, type Ids, ulidFloor } from "../../../../lib/ids.ts";
+import { type EndpointId, type EventKey, type Ids, ulidFloor, ulidTime } from "../../../../lib/ids.ts";
 import { type Kv, setRow, type Write } from "../../../../lib/store/kv.ts";
 import type { DeliveryState } from "../../../../lib/store/rows/attempts.ts";
 import { type Loss, recoveryKeys, type RecoveryRow } from "../../../../lib/store/rows/recoveries.ts";
@@ -76,18 +76,28 @@ export const readManyStates = (
   events: readonly EventKey[],
 ): Promise<StateRead[]> => readStates(kv, endpoint, events, pooledReads("sparse"), pooledReads("sparse"));
 
-/** The row with the results of its open events. */
-export async function withResults(row: RecoveryRow, kv: Kv): Promise<RecoveryRow> {
+export interface Results {
+  /** The row with the results of its open events. */
+  current: RecoveryRow;
+  /** When the latest of those attempts began, Unix ms. */
+  lastAttemptAt: number;
+}
+
+export const withResults = async (row: RecoveryRow, kv: Kv): Promise<RecoveryRow> =>
+  (await readResults(row, kv)).current;
+
+export async function readResults(row: RecoveryRow, kv: Kv): Promise<Results> {
   const states = await readManyStates(kv, row.endpoint, row.open);
-  let { queued, delivered, failed, gone, failures } = row;
+  let { queued, delivered, failed, gone, failures } = row, lastAttemptAt = 0;
   const open = row.open.filter((_, i) => {
     const state = states[i]!.row;
     if (state !== null && state.attempt < state.first) return true;
-    const result = state && resultOf(state);
+    const result = state && resultOf(state), id = state?.ids.at(-1);
+    if (id !== undefined) lastAttemptAt = Math.max(lastAttemptAt, ulidTime(id));
     if (result === "delivered") delivered++, failures = 0;
     else if (result === "gone") queued--, gone++;
     else failed++, failures++;
     return false;
   });
-  return { ...row, open, queued, delivered, failed, gone, failures };
+  return { current: { ...row, open, queued, delivered, failed, gone, failures }, lastAttemptAt };
 }

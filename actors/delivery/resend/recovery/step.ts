@@ -11,23 +11,28 @@
 import { ApiError } from "../../../../lib/errors.ts";
 import type { StopReason } from "../../../../lib/failures/stop_reasons.ts";
 import { SECOND_MS } from "../../../../lib/limits.ts";
+import type { PipelineSettings } from "../../../../lib/settings/pipeline.ts";
 import type { Unit } from "../../../../lib/store/commit/committer.ts";
 import { storeFault } from "../../../../lib/store/faults/store_fault.ts";
 import { type Check, type KvEntryMaybe, setRow } from "../../../../lib/store/kv.ts";
 import { catchUpKeys, type CatchUpRow } from "../../../../lib/store/rows/catch_up.ts";
 import { endpointKeys } from "../../../../lib/store/rows/endpoints.ts";
+import { MAX_ITEMS_PER_JOB } from "../../../../lib/store/rows/jobs.ts";
 import { recoveryKeys, type RecoveryRow } from "../../../../lib/store/rows/recoveries.ts";
 import { heldBy, type Target } from "../../model/target.ts";
 import { setHold, withHold } from "../../order/holds.ts";
+import type { Pump } from "../../scheduling/pump/pump.ts";
 import { FAILURES_TO_STOP, FIRST_WINDOW, KEPT_MS } from "../limits.ts";
-import { newRuns, type QueueDeps, takeCommit } from "../queue/new_runs.ts";
+import { inWholeJobs, newRuns, type QueueDeps, takeCommit } from "../queue/new_runs.ts";
 import { failoverCheck, withSharedCheck } from "../queue/shared_check.ts";
 import { isSendable, type SearchDeps } from "../select/search.ts";
 import { nextRuns } from "./next_runs.ts";
-import { endOf, recoveryWrites, withResults } from "./row.ts";
-import { windowOf } from "./window.ts";
+import { endOf, readResults, recoveryWrites, withResults } from "./row.ts";
+import { FIRST_LOOK_MS, windowOf } from "./window.ts";
 
-export type StepDeps = QueueDeps & SearchDeps;
+export interface StepDeps extends QueueDeps, SearchDeps, Pick<PipelineSettings, "recordLingerMs"> {
+  flow: { pump: Pick<Pump, "queued"> };
+}
 
 /**
  * `moved`: go on. `conflict`: a delivery or a line has changed, so repeat the step. `waits`: look again later. A number: the
@@ -103,9 +108,8 @@ class Step {
 
   /** Fills the window again, once half of it is free. */
   async #refill(target: Target): Promise<Outcome> {
-    const { row, d } = this,
-      current = await withResults(row, d.kv),
-      window = windowOf(row, current, target, d.now());
+    const { row, d } = this, results = await readResults(row, d.kv), { current } = results;
+    const window = windowOf(row, results, target, d.now());
     if (current.failures >= FAILURES_TO_STOP && await isFailing(target, d)) {
       return await this.#commit(stopped(current, "failing"));
     }
@@ -123,9 +127,17 @@ class Step {
       if (value?.state === "running" && value.not_before <= d.now()) return "waits";
       guards.push({ key, versionstamp });
     }
-    const outcome = await this.#queue(target, current, window.size - current.open.length, guards);
+    const outcome = await this.#queue(
+      target,
+      current,
+      inWholeJobs(window.size - current.open.length),
+      guards,
+    );
     const isFull = this.row.open.length > (this.#isAllQueued ? 0 : window.size / 2);
-    return outcome === "moved" && isFull ? window.lookInMs : outcome;
+    // Results that linger cannot be seen yet.
+    return outcome === "moved" && isFull
+      ? Math.max(window.lookInMs, FIRST_LOOK_MS + d.recordLingerMs)
+      : outcome;
   }
 
   async #queueInOrder(target: Target): Promise<Outcome> {
@@ -164,7 +176,7 @@ class Step {
     const { d } = this, { endpoint, id } = row, { afterConflict, replays } = this.context;
     const next = await nextRuns(target, row, room, d), { gone } = next;
     const runs = afterConflict ? next.runs : next.runs.map((run) => withSharedCheck(target, run, d.now()));
-    const hasRuns = runs.length > 0;
+    const jobRows = Math.ceil(runs.length / MAX_ITEMS_PER_JOB);
     let outcome: Outcome, replaysVersion = replays.versionstamp;
     do {
       const batch = takeCommit(target, runs, d.checksPerCommit - OWN_CHECKS);
@@ -187,7 +199,7 @@ class Step {
       outcome = await this.#commit(row, unit);
       replaysVersion = this.versionstamp;
     } while (outcome === "moved" && runs.length > 0);
-    if (hasRuns) d.poke();
+    if (jobRows > 0) d.flow.pump.queued(endpoint, jobRows);
     return outcome;
   }
 

@@ -5,7 +5,7 @@ import { type MemoryDeps, payloadsPerRead } from "../../../../lib/memory.ts";
 import { withoutDeletedTenants } from "../../../../lib/store/events/deleted_tenants.ts";
 import type { StoredRow } from "../../../../lib/store/events/event_row.ts";
 import { loadLeadingEvents, type StoredEvent, unpack } from "../../../../lib/store/events/event_store.ts";
-import type { Kv } from "../../../../lib/store/kv.ts";
+import { BULK_ROWS, type Kv } from "../../../../lib/store/kv.ts";
 import { ofDeletedOwners } from "../../matching/erased_events.ts";
 import type { Matcher } from "../../matching/matcher.ts";
 import type { Target } from "../../model/target.ts";
@@ -26,9 +26,6 @@ export interface JudgedEvent {
   verdict: "sendable" | "erased" | "unwanted" | "undecided";
 }
 
-/** One range read returns so many. */
-const EVENTS_PER_READ = 500;
-
 export const seenBy = ({ row }: Pick<Target, "row">) => (event: StoredRow): boolean =>
   inScope({ ...event, about: null }, row);
 
@@ -45,7 +42,7 @@ export async function judgeEvents(
     row.kind === "platform" || !!target.row.filter && isSeen(row);
   for (let i = 0; i < keys.length;) {
     const rows = new Map<EventKey, StoredRow>(),
-      page = keys.slice(i, i + payloadsPerRead(EVENTS_PER_READ, d));
+      page = keys.slice(i, i + payloadsPerRead(BULK_ROWS, d));
     const { events, taken } = await loadLeadingEvents(d.kv, page, (row, key) => {
       rows.set(key, row);
       return needsPayload(row);

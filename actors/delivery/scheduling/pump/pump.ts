@@ -58,8 +58,9 @@ export class Pump {
   #timerDue = Infinity;
   #turn = 0;
   #lookedAt = -Infinity;
-  /** Whether the next round looks at the queues, too. */
+  /** What the next round looks at. */
   #withQueues = false;
+  #withShards = false;
   readonly #queues: QueuePump;
   /** How far the shards are looked through behind rows that are passed over. */
   #far = new Map<number, Far>();
@@ -104,6 +105,11 @@ export class Pump {
 
   /** A Fanout job is due. New events pay no read for the queues. */
   pokeShards(): void {
+    this.#withShards = true;
+    this.#wake();
+  }
+
+  #wake(): void {
     if (this.#stopped) return;
     this.#again = true;
     if (!this.#running) this.#done = this.#run();
@@ -132,6 +138,13 @@ export class Pump {
   hasRoom(endpoint: EndpointId): void {
     this.#queues.want(endpoint);
     this.poke();
+  }
+
+  /** So many rows were written to the endpoint's queues, and are due. */
+  queued(endpoint: EndpointId, rows: number): void {
+    this.#queues.expect(endpoint, rows);
+    this.#withQueues = true;
+    this.#wake();
   }
 
   /** A row due at `due` was written: be awake then. */
@@ -168,8 +181,8 @@ export class Pump {
    * taken of all shards is claimed together.
    */
   async #round(progress: () => void): Promise<void> {
-    const { shards } = this.d.jobs;
-    const first = this.#turn++;
+    const shards = this.#withShards ? this.d.jobs.shards : 0, first = this.#turn++;
+    this.#withShards = false;
     // A platform that starts an instance for each sweep bills every read of an idle store.
     if (first === 0 && await this.#findsNothing()) return;
     for (;; progress()) {

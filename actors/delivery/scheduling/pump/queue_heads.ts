@@ -26,14 +26,15 @@ export class QueueHeads {
 
   private constructor(readonly kv: Kv) {}
 
-  static async open(kv: Kv, endpoint: EndpointId): Promise<QueueHeads> {
-    const heads = new QueueHeads(kv), range = queuesOf(endpoint);
+  /** @param expectedRows how many rows have just been written. One read then takes them all. */
+  static async open(kv: Kv, endpoint: EndpointId, expectedRows: number = 0): Promise<QueueHeads> {
+    const heads = new QueueHeads(kv), range = queuesOf(endpoint), size = FIRST_PAGE + expectedRows;
     for (let { start } = range;;) {
-      const page = await heads.#read(start, range.end, FIRST_PAGE);
+      const page = await heads.#read(start, range.end, size);
       for (const [queue, rows] of Map.groupBy(page, ({ key }) => key[1])) {
         heads.#cursors.set(queue, { rows, from: null, page: FIRST_PAGE });
       }
-      if (page.length < FIRST_PAGE) return heads;
+      if (page.length < size) return heads;
       const last = page.at(-1)!.key;
       heads.#cursors.get(last[1])!.from = after(last);
       start = pastQueue(last);

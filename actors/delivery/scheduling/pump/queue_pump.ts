@@ -60,12 +60,18 @@ const DAMAGED_PAUSE_MS = 60 * SECOND_MS;
 export class QueuePump {
   /** Endpoints to visit as soon as their tenant has memory, whether or not a wake-up is due. */
   readonly #wanted = new Set<EndpointId>();
+  /** How many rows a recovery has written since the endpoint's last visit. */
+  readonly #expected = new Map<EndpointId, number>();
   #page = FIRST_PAGE;
 
   constructor(readonly d: QueuePumpDeps, readonly pump: { sawJob(): void }) {}
 
   want(endpoint: EndpointId): void {
     this.#wanted.add(endpoint);
+  }
+
+  expect(endpoint: EndpointId, rows: number): void {
+    this.#expected.set(endpoint, rows);
   }
 
   /** Visits the endpoints of one page of wake-ups, and a page of the wanted endpoints. */
@@ -127,7 +133,9 @@ export class QueuePump {
 
   /** @param takesDeferred deferred jobs may start before they are due */
   async #admit(endpoint: EndpointId, takesDeferred: boolean, visit: Visit): Promise<void> {
-    const heads = await QueueHeads.open(this.d.kv, endpoint);
+    const expectedRows = this.#expected.get(endpoint);
+    this.#expected.delete(endpoint);
+    const heads = await QueueHeads.open(this.d.kv, endpoint, expectedRows);
     const questions = await this.#admitQuestions(endpoint, heads, visit);
     for (let row, skips = ROWS_PER_VISIT; (row = await heads.next());) {
       if (questions.has(row.key[3])) continue;
