@@ -35,7 +35,7 @@ const STORES: Subject[] = [
     name: "PostgreSQL",
     runs: 20,
     peeks: true,
-    takes: { checks: 99, mutations: 999 },
+    takes: { checks: 249, mutations: 999 },
     queue: true,
     remote: true,
     ignore: whyNoPostgres,
