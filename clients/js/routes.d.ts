@@ -4417,6 +4417,7 @@ export type WebhookGetResendAnswer = {
   failed: number;
   /** Events that were skipped, cancelled or erased, or are no longer subscribed to. */
   gone: number;
+  /** Not sent yet. A cancelled resend sends only those that it has queued. */
   waiting: number;
   created_at: string;
 };

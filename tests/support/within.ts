@@ -32,6 +32,8 @@ export async function within<T>(what: string, promise: Promise<T>, ms = PATIENCE
   }
 }
 
+const MAX_REST_MS = 500;
+
 /** A long wait polls less often, because each look takes CPU time from what it waits for. */
 const pollMsAfter = (waitedMs: number): number => Math.min(Math.max(POLL_MS, waitedMs / 20), MAX_POLL_MS);
 
@@ -44,11 +46,13 @@ export async function eventually<T>(
 ): Promise<T> {
   const began = performance.now(), until = began + ms;
   for (;;) {
-    const looked = look();
+    const lookedAt = performance.now(), looked = look();
     const found = looked instanceof Promise ? await within(what, looked, ms) : looked;
     if (found !== null && found !== undefined && found !== false) return found;
     if (performance.now() > until) throw late(what, ms);
-    await (wait?.() ?? pause(pollMsAfter(performance.now() - began)));
+    // A look that starts a program would otherwise keep a core busy.
+    const restMs = Math.min(performance.now() - lookedAt, MAX_REST_MS);
+    await (wait?.() ?? pause(Math.max(restMs, pollMsAfter(performance.now() - began))));
   }
 }
 

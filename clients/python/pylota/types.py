@@ -1079,6 +1079,7 @@ class ResendProgress(TypedDict):
     failed: int
     # Events that were skipped, cancelled or erased, or are no longer subscribed to.
     gone: int
+    # Not sent yet. A cancelled resend sends only those that it has queued.
     waiting: int
     created_at: str
 

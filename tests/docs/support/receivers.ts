@@ -83,7 +83,8 @@ const WAYS: Record<string, Way> = {
   go: {
     file: "main.go",
     has: [["go", "version"]],
-    build: "go build -o receiver main.go",
+    // With an empty cache Go compiles its standard library, which takes half as long without optimizations.
+    build: "CGO_ENABLED=0 go build -gcflags='all=-N -l -dwarf=false' -ldflags=-w -o receiver main.go",
     run: () => ["sh", "-c", "exec ./receiver"],
   },
   rails: {

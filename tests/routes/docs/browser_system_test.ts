@@ -4,7 +4,7 @@
  */
 import assert from "node:assert/strict";
 import type { BrowserContext, Page } from "playwright-core";
-import { COLOUR_RULES, faults } from "../console/browser/page.ts";
+import { COLOUR_RULES, faults, type Look } from "../console/browser/page.ts";
 import { inBrowser, newPage } from "../console/browser/support.ts";
 import { sampled } from "../../support/sizes.ts";
 import { eventually } from "../../support/within.ts";
@@ -46,15 +46,13 @@ const BROKEN_WORDS = `[...document.querySelectorAll("th, td")]
     return word.length <= 8 && range.getClientRects().length > 1;
   }).map(([word]) => word))`;
 
+/** At the page's present width. */
 async function brokenWords(page: Page): Promise<string[]> {
-  const broken: string[] = [];
-  for (const width of [390, 1280]) {
-    await page.setViewportSize({ width, height: 900 });
-    const words = await page.evaluate<string[]>(BROKEN_WORDS);
-    if (words.length > 0) broken.push(`${page.url()}, ${width} px: a table breaks ${words.slice(0, 5)}`);
-  }
-  return broken;
+  const words = await page.evaluate<string[]>(BROKEN_WORDS), { width } = page.viewportSize()!;
+  return words.length > 0 ? [`${page.url()}, ${width} px: a table breaks ${words.slice(0, 5)}`] : [];
 }
+
+const LOOKS: readonly Look[] = [["light", 1280], ["dark", 390]];
 
 /** Each kind of visible element, with its ancestors and classes. The style sheet picks a colour by these. */
 const ELEMENT_KINDS =
@@ -67,19 +65,21 @@ inBrowser("docs: every page in a browser, light and wide, dark and narrow", asyn
   const urls = [...await pathsOf(origin), "/docs/search?q=replay"].map((path) => origin + path);
   const wrong: string[] = [], seen = new Set<string>();
   await strictly(await browser.newContext(), urls, async (page) => {
-    const known = seen.size;
+    const known = seen.size, name = new URL(page.url()).pathname.slice(1);
+    // Each page begins with the look that the last one ended in, which saves a layout.
+    const looks = page.viewportSize()!.width === LOOKS[0]![1] ? LOOKS : LOOKS.toReversed();
     for (const kind of await page.evaluate<string[]>(ELEMENT_KINDS)) seen.add(kind);
     const skipped = seen.size === known ? sampled("all", COLOUR_RULES) : [];
-    wrong.push(
-      ...await faults(page, new URL(page.url()).pathname.slice(1), [["light", 1440], ["dark", 390]], skipped),
-      ...await brokenWords(page),
-    );
+    for (const look of looks) {
+      wrong.push(...await faults(page, name, [look], skipped), ...await brokenWords(page));
+    }
   });
   assert.deepEqual(wrong, []);
 });
 
 inBrowser("docs: every page loads without JavaScript", async (browser, { origin }) => {
-  const urls = (await pathsOf(origin)).map((path) => origin + path);
+  const paths = await pathsOf(origin);
+  const urls = sampled(paths.filter((_, i) => i % 5 === 0), paths).map((path) => origin + path);
   await strictly(await browser.newContext({ javaScriptEnabled: false }), urls);
 });
 

@@ -30,9 +30,11 @@ import { nextRuns } from "./next_runs.ts";
 import { endOf, readResults, recoveryWrites, withResults } from "./row.ts";
 import { FIRST_LOOK_MS, windowOf } from "./window.ts";
 
-export interface StepDeps extends QueueDeps, SearchDeps, Pick<PipelineSettings, "recordLingerMs"> {
-  flow: { pump: Pick<Pump, "queued"> };
-}
+export type StepDeps =
+  & QueueDeps
+  & SearchDeps
+  & Pick<PipelineSettings, "recordLingerMs">
+  & { flow: { pump: Pick<Pump, "queued"> } };
 
 /**
  * `moved`: go on. `conflict`: a delivery or a line has changed, so repeat the step. `waits`: look again later. A number: the

@@ -1,6 +1,6 @@
 /** Q1: an ordered endpoint that the service disabled resumes with what it missed. */
 import assert from "node:assert/strict";
-import { HOUR_MS } from "../../../../lib/limits.ts";
+import { HOUR_MS, MINUTE_MS } from "../../../../lib/limits.ts";
 import { test, urlOf } from "../payload_versions/support.ts";
 
 const send = (s, v) => s.send([], { owner: "order-1", data: { v }, versions: undefined });
@@ -13,7 +13,9 @@ async function disable(s, path, how) {
   for (let i = 0; how === "failing" && i < 20; i++) {
     await s.send([], { owner: `other-${i}`, versions: undefined });
   }
-  for (let hours = 0; hours < 72 && (await s.ok("GET", path)).enabled; hours++) await s.w.advance(HOUR_MS);
+  for (let minutes = 0; minutes < 72 * 60 && (await s.ok("GET", path)).enabled; minutes += 10) {
+    await s.w.jump(10 * MINUTE_MS);
+  }
   assert.equal((await s.ok("GET", path)).disabled_reason, how);
 }
 

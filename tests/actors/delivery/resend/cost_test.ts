@@ -55,3 +55,21 @@ Deno.test("D1: an event that somebody replays while a recovery selects it is sen
     sameEvents(await e.arrived(), events);
     assert.equal((await system.recoveries.of(e.id))[0]!.queued, 3);
   }));
+
+Deno.test("recovery: when a receiver fails again, only a second of its earlier rate is queued", () =>
+  world(async (w) => {
+    const e = await stage(w), events = await e.missed(600);
+    await w.advance(KEEP_OFF_MS);
+    e.fix();
+    // One request at a time takes 10 ms, so the receiver accepts 100 a second.
+    let freeAt = w.time.now, accepted = 0;
+    w.net.at(URL, () => {
+      freeAt = Math.max(freeAt, w.time.now) + 10;
+      return w.later(freeAt - w.time.now, accepted++ < 250 ? 200 : 500);
+    });
+    await e.resend({ status: "failed" });
+    await w.advance(30 * SECOND_MS);
+    const [{ state, queued }] = await w.first.system.recoveries.of(e.id);
+    assert.ok(state === "stopped" && queued <= 250 + 150, `${state}: ${queued} of ${events.length}`);
+    await w.done(w.first.system.stop(0));
+  }, { recordLingerMs: RECORD_LINGER_MS }));

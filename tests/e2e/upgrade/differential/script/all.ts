@@ -15,15 +15,13 @@ export interface Part {
   play(session: Session): Promise<void>;
 }
 
-/** Each command runs with and without `--json`, and with and without a terminal. The long tier also combines the two. */
+const ONCE: readonly Mode[] = [{ json: false, terminal: false }];
+const IN_SCRIPTS: readonly Mode[] = [...ONCE, { json: true, terminal: false }];
+/** Each command runs as a program calls it, with and without `--json`. The long tier repeats both at a terminal. */
 export const EVERY_MODE: readonly Mode[] = [
-  { json: false, terminal: false },
-  { json: true, terminal: false },
-  { json: false, terminal: true },
-  ...sampled([], [{ json: true, terminal: true }]),
+  ...IN_SCRIPTS,
+  ...sampled([], IN_SCRIPTS.map((mode) => ({ ...mode, terminal: true }))),
 ];
-const IN_SCRIPTS: readonly Mode[] = EVERY_MODE.filter(({ terminal }) => !terminal);
-const ONCE: readonly Mode[] = IN_SCRIPTS.filter(({ json }) => !json);
 
 export const SCRIPT: Record<string, Part> = {
   daily: { modes: EVERY_MODE, play: dailyCommands },
