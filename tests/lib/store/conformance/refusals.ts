@@ -24,7 +24,6 @@ export const REFUSALS: [string, (kv: Kv) => unknown][] = [
   ["a key of 2,049 B", (kv) => kv.atomic().set(["x".repeat(2_047)], 1).commit().then(({ ok }) => ok)],
   ["a read of a key of 2,050 B", (kv) => kv.get(["x".repeat(2_048)]).then(({ value }) => value)],
   ["1,001 mutations", mutations(1_001)],
-  ["101 checks", checks(101)],
   ["a check of nonsense", (kv) => kv.atomic().check({ key: ["c"], versionstamp: "z" }).commit()],
   ["a check of an empty key", (kv) => kv.atomic().check({ key: [], versionstamp: null }).commit()],
   ["780,000 B", many(12, (atomic, i) => atomic.set(["m", i], new Uint8Array(65_000)))],
@@ -37,6 +36,7 @@ export const REFUSALS: [string, (kv: Kv) => unknown][] = [
   ["no writes", (kv) => kv.atomic().commit().then(({ ok }) => ok)],
 ];
 export const LOCAL_REFUSALS: typeof REFUSALS = [
+  ["101 checks", checks(101)],
   ["a limit of 0", (kv) => kv.list({ prefix: ["a"] }, { limit: 0 }).next()],
 ];
 export const QUEUE_REFUSALS: typeof REFUSALS = [
