@@ -8,7 +8,7 @@ import { type DeliverJob, type Job, jobKeys, type QueueName } from "../../../../
 import { atPosition } from "../adaptive_rate/questions.ts";
 
 /** Pages grow, so that a look at an endpoint without capacity reads little. The first one covers all queues of a small backlog. */
-const FIRST_PAGE = 8, GROWTH = 8, MAX_PAGE = 64;
+const FIRST_PAGE = 8, GROWTH = 4, MAX_PAGE = 64;
 const MAX_SAMPLED = 256;
 
 type Row = KvEntry<DeliverJob>;

@@ -42,7 +42,7 @@ test("the keys and ranges of one turn take one statement, and return what they r
     ["ranges of the queue", ranges("job"), 1],
     ["keys and ranges of both tables", [...families.flatMap(ranges), ...gets], 1],
     ["the endpoints of 100 tenants", Array(100).fill(listing(kv, ["endpoint_of", 0], 100)), 1],
-    ["more rows than a statement takes", Array(6).fill(listing(kv, ["ev"], 100)), 2],
+    ["more rows than a statement takes", Array(11).fill(listing(kv, ["ev"], 100)), 2],
   ];
   for (const [what, reads, statements] of cases) {
     const results: unknown[] = [];
