@@ -53,9 +53,12 @@ for (const runtime of ["deno", "node", "workerd"] as const) {
     await using service =
       await (runtime === "workerd" ? startOnWorkers(env) : startService(env, { runtime }));
     const { path } = await createSource(call, "ours", `http://${target}/`), accepted = new Set<string>();
+    // workerd closes a connection whose body it has not read, and the next request must not meet that.
+    using client = Deno.createHttpClient({ poolMaxIdlePerHost: 0 });
     async function post(status: number, body: Buffer, headers: Record<string, string>, isChunked = false) {
       const bytes = new Uint8Array(body);
       const response = await fetch(`http://127.0.0.1:${env.PM_PORT}${path}`, {
+        client,
         method: "POST",
         headers: { "stripe-signature": stripeSignature(body), ...headers },
         body: isChunked ? ReadableStream.from([bytes.slice(0, 9), bytes.slice(9)]) : bytes,
