@@ -21,7 +21,7 @@ testConformance({
   name: "PostgreSQL on Node",
   runs: 5,
   peeks: true,
-  takes: { checks: 99, mutations: 999 },
+  takes: { checks: 249, mutations: 999 },
   queue: true,
   remote: true,
   ignore: whyNoPostgres,
