@@ -41,8 +41,9 @@ export const lossWarning = ({ keys, offset, message }: Loss, text: string): Fiel
   message,
 });
 
-/** In a file of types, only such a loss is refused, because generated OpenAPI documents have many blank values. */
-export const changesSchema = ({ isCompared, mayBeMeant }: Loss): boolean => isCompared && !mayBeMeant;
+/** Generated OpenAPI documents have many blank values, so a file of types may have those outside its rules. */
+export const isRefusedInTypes = ({ isCompared, mayBeMeant, dropsText }: Loss): boolean =>
+  !mayBeMeant && (isCompared || dropsText);
 
 /** By the rules of a request's body, so a duplicate key is refused. @throws SyntaxError with line and column */
 function parseJsonFile(text: string): unknown {

@@ -15,6 +15,8 @@ export interface Loss {
   isCompared: boolean;
   /** A number such as `19.90`, which JSON reads in the same way. It is a loss only if a text was meant. */
   mayBeMeant: boolean;
+  /** False for a blank value, and for a number such as `0x1F`. */
+  dropsText: boolean;
 }
 
 const QUOTE = "put the text in quotes";
@@ -37,13 +39,26 @@ export function findLosses(parent: ParsedNode | null, text: string, path: readon
       ? `is read as a number: write it in its shortest form, or ${QUOTE}`
       : lossIn(value, name, text);
     if (message === null) return findLosses(value, text, keys);
-    return { keys, offset: start.range[0], message, isCompared, mayBeMeant };
+    return {
+      keys,
+      offset: start.range[0],
+      message,
+      isCompared,
+      mayBeMeant,
+      dropsText: dropsText(value, text),
+    };
   });
 }
 
 const comparesWithEvents = (keys: readonly string[]): boolean =>
   !keys.includes("example") && !keys.includes("examples") &&
   keys.some((key, i) => i > 1 && COMPARED.includes(key) && keys[i - 1] !== "properties");
+
+function dropsText(node: ParsedNode | null, text: string): boolean {
+  if (!isScalar(node) || node.anchor || node.tag) return true;
+  if (node.source !== "") return typeof node.value === "string";
+  return !/^\s*([|>][-+]?)?\s*$/.test(text.slice(node.range[0], node.range[2]));
+}
 
 const isTextLikeNumber = (node: ParsedNode | null): boolean =>
   isScalar(node) && typeof node.value === "number" && !node.tag && TEXT_LIKE_NUMBER.test(node.source);

@@ -12,7 +12,7 @@ import { isMapping } from "../../lib/json/exact_numbers.ts";
 import type { SectionName } from "../../routes/api/config/protocol.ts";
 import { type ConfigFile, readConfig } from "../config/read_config.ts";
 import { isConfiguration, typesOfConfig } from "../config/types_section.ts";
-import { changesSchema, lossWarning, type ParsedFile, readDocuments } from "../files/read_documents.ts";
+import { isRefusedInTypes, lossWarning, type ParsedFile, readDocuments } from "../files/read_documents.ts";
 import { fileName, STDIN } from "../files/read_file.ts";
 import { type Definitions, Findings, ofType } from "./definition.ts";
 import { Place } from "../../actors/event_types/openapi/place.ts";
@@ -95,7 +95,7 @@ async function typesOf({ path, text, documents, losses }: ParsedFile, body: Body
   const findings = new Findings(), unread = documents.some(isOpenApi) ? UNREAD_SECTIONS : [];
   const suspects: FieldError[] = [];
   for (const loss of losses.filter(({ keys }) => keys.length > 1 && !unread.includes(keys[0]!))) {
-    (changesSchema(loss) ? findings.faults : suspects).push(lossWarning(loss, text));
+    (isRefusedInTypes(loss) ? findings.faults : suspects).push(lossWarning(loss, text));
   }
   for (const value of documents) {
     const document = new Place(value, path);

@@ -9,7 +9,7 @@ import { type LoadFile, referenceFault } from "../../../actors/event_types/opena
 import type { FieldError } from "../../../lib/errors.ts";
 import { percentDecoded } from "../../../lib/text/text.ts";
 import { Refused } from "../../command.ts";
-import { changesSchema, lossWarning, readDocuments } from "../../files/read_documents.ts";
+import { isRefusedInTypes, lossWarning, readDocuments } from "../../files/read_documents.ts";
 import { SchemaIds } from "./schema_ids.ts";
 
 const URL_START = /^([a-z][a-z\d+.-]+:|\/\/)/i;
@@ -52,7 +52,7 @@ async function load(path: string, ref: string, warnings: FieldError[]): Promise<
   if (documents.length > 1) throw referenceFault(ref, "names a file with several YAML documents");
   for (const loss of losses) {
     const warning = lossWarning(loss, text), place = `${path}, ${warning.path}`;
-    if (changesSchema(loss)) throw referenceFault(ref, `cannot be used. ${place} ${loss.message}`);
+    if (isRefusedInTypes(loss)) throw referenceFault(ref, `cannot be used. ${place} ${loss.message}`);
     warnings.push({ ...warning, path: place });
   }
   return new Place(documents[0], path);

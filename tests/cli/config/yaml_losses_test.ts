@@ -1,4 +1,4 @@
-/** YAML that does not mean what was typed is refused, unless a file of types has it outside its rules. */
+/** YAML that does not mean what was typed is refused, except for a blank value outside the rules of a type. */
 import assert from "node:assert/strict";
 import { URL_OK } from "../../routes/api/support.ts";
 import { read, refusalOf } from "../types/support.ts";
@@ -118,6 +118,17 @@ Deno.test("types push: a lost value in an enum or a const is refused, also in a 
   assert.match(await refusalOf({ "t.yaml": "a: {schema: {const: 0x1F}}" }), /const is read as a number/);
   assert.match(await refusalOf(referringTo(COLORS)), /b.yaml, line 5, column 9: paint.schema.enum.1 has no/);
   assert.match(await refusalOf({ "t.yaml": "a:\n schema:\n  $ref: #/$defs/b" }), /# in quotes/);
+});
+
+Deno.test("types push: a text that YAML cuts off is refused in any field", async () => {
+  for (
+    const [field, message] of [
+      ["description: The # of orders", /description is cut off/],
+      ["description: #1 customer", /description has no value/],
+      ["example: {city: Paris, Texas}", /Texas has no value/],
+      ["schema:\n    default: #fff", /default has no value/],
+    ] as const
+  ) assert.match(await refusalOf({ "t.yaml": `a:\n  ${field}\n` }), message);
 });
 
 Deno.test("types push: any other blank value gets a warning, also in a referenced file", async () => {
