@@ -27,7 +27,7 @@ export interface GaugeDeps extends
     System,
     "kv" | "jobs" | "now" | "backlog" | "outboxes" | "storage" | "background" | "schema" | "lanes" | "guard"
   >,
-  Partial<Pick<System, "guardedClock" | "clockOffsetMs">> {
+  Partial<Pick<System, "guardedClock" | "clockOffsetMs" | "hold">> {
   metrics: Metrics;
   away: Pick<Away, "unless">;
   storeHealth?: StoreHealth | undefined;
@@ -44,6 +44,7 @@ export async function measure(d: GaugeDeps): Promise<void> {
     (value, labels) => metrics.gauge("store_unavailable", value, labels),
   );
   metrics.gauge("store_connections_missing", d.storeHealth?.missingConnections() ?? 0);
+  metrics.gauge("store_held", d.hold?.() ? 1 : 0);
   measureClock(d);
   metrics.gauge("storage_largest_tenant_bytes", bytes);
   metrics.gauge("storage_fullest_quota_ratio", ofQuota);

@@ -7,6 +7,7 @@ import { isMemoryTight } from "../lib/memory.ts";
 import { BodyMemory } from "../lib/runtime/fair/body_memory.ts";
 import type { Committer } from "../lib/store/commit/committer.ts";
 import type { StoredEvent } from "../lib/store/events/event_store.ts";
+import type { Hold } from "../lib/store/live/hold.ts";
 import { wireAccounts } from "./accounts/wire.ts";
 import { type EmailDeps, wireAlertSender } from "./alerts/wire.ts";
 import { type Chores, registerChores } from "./chores.ts";
@@ -115,6 +116,8 @@ const membersOf = (core: Core) => ({
   clockOffsetMs: core.clockOffsetMs,
   horizon: core.horizon,
   guardedClock: core.guardedClock,
+  /** Null: the store is the live one. */
+  hold: (): Hold | null => core.liveState?.hold ?? null,
   ids: core.ids,
   random: core.random,
   sealer: core.sealer,

@@ -1,5 +1,4 @@
 /** Names the store that a command is about to change, and opens it. */
-import { resolve } from "node:path";
 import { findSecrets, requireStoreSecrets } from "../actors/accounts/secrets/store_secrets.ts";
 import type { Ids } from "../lib/ids.ts";
 import { realIds, realNow, realRandom, realTimers } from "../lib/runtime/ports.ts";
@@ -9,12 +8,12 @@ import { type Committer, makeCommitter } from "../lib/store/commit/committer.ts"
 import { keyText } from "../lib/store/damage/damaged_row.ts";
 import { reportOnly } from "../lib/store/damage/row_guard.ts";
 import type { Kv } from "../lib/store/kv.ts";
-import { driverIn } from "../lib/store/open_store.ts";
 import { MIGRATIONS } from "../migrations/all.ts";
 import { runMigrations } from "../migrations/runner.ts";
 import { openSchema } from "../migrations/versions.ts";
 import type { Line } from "./command.ts";
 import { noteIgnoredParameters, openStore, settingsOf } from "./open_store.ts";
+import { shownStore } from "./transfer/places.ts";
 import { describeService, identifyService } from "./service_target.ts";
 
 /** Names a store, or the service of an `api+` URL. */
@@ -22,8 +21,7 @@ export async function announceStore(line: Line, store: URL | string): Promise<vo
   if (store instanceof URL) line.remark(describeService(await identifyService(store.href)));
   else if (!line.json) {
     // Scripts read `keys create --json` from a container's terminal, which merges both streams.
-    const driver = driverIn(line.host.storage, store);
-    line.remark(`Store: ${driver.can.file ? resolve(store) : driver.show(store)}`);
+    line.remark(`Store: ${shownStore(line.host, store)}`);
   }
 }
 
@@ -35,11 +33,11 @@ export interface Store {
 }
 
 /** Opens and migrates the configured store for a change, and closes it after `work`. @throws WrongSecretsError */
-export async function withStore<T>(line: Line, work: (store: Store) => Promise<T>): Promise<T> {
+export async function withStore<T>(line: Line, work: (store: Store) => Promise<T>, { mustExist = true } = {}): Promise<T> {
   const parsed = settingsOf(line), { storage } = line.host;
   await announceStore(line, parsed.store);
   noteIgnoredParameters(line, parsed.store);
-  const { kv, can, checks, rowGuard } = await openStore(line.host, parsed.store);
+  const { kv, can, checks, rowGuard } = await openStore(line.host, parsed.store, { mustExist });
   rowGuard.handler = reportOnly((key) => line.notice(`The row ${keyText(key)} is damaged.`));
   try {
     const d = { kv, now: realNow, random: realRandom, storage }, config = await findSecrets(d, parsed);

@@ -40,6 +40,7 @@ export const REFUSALS = {
   payload_too_large: { status: 413 },
   unsupported_media_type: { status: 415 },
   webhook_limit_reached: { status: 422 },
+  store_held: { status: 423 },
   rate_limited: { status: 429, retryable: true },
   storage_full: { status: 429, retryable: true },
   internal_error: { status: 500, retryable: true },

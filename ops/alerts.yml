@@ -33,10 +33,18 @@ groups:
           summary: "The store takes no events from {{ $value }} of the instances:{{ range printf `max by (cause) (store_unavailable{job=%q} and on (job, instance) instance:pylota_webhooks:recent) > 0` $labels.job | query | sortByLabel `cause` }} {{ .Labels.cause }}{{ end }}."
           fix: "GET /ready says what to do. Callers get 503, and accepted events wait. See docs/operate/monitoring.md, Store outages."
 
-      # Suppresses the consequences of an outage, until five minutes after it. It follows the alert and not the gauge,
+      - alert: WebhooksStoreHeld
+        expr: max by (job) (store_held and on (job, instance) instance:pylota_webhooks:recent) > 0
+        for: 1m
+        labels: { fault: service, severity: page }
+        annotations:
+          summary: "The store is held, because it was restored or copied. It accepts events, and sends nothing."
+          fix: "pylota-webhooks status says why. To make it the live store, run pylota-webhooks store promote. See docs/operate/restore.md."
+
+      # Suppresses the consequences of an outage or a hold, until five minutes after it. It follows the alert and not the gauge,
       # so that nothing is suppressed unless somebody was paged. A suppressed rule needs a longer `for` than that alert.
       - record: job:store_outage:recent
-        expr: max by (job) (max_over_time(ALERTS{alertname="WebhooksStoreUnavailable",alertstate="firing"}[5m]))
+        expr: max by (job) (max_over_time(ALERTS{alertname=~"WebhooksStoreUnavailable|WebhooksStoreHeld",alertstate="firing"}[5m]))
 
       - alert: WebhooksStoreConnectionsShort
         expr: >-

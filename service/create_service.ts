@@ -1,5 +1,5 @@
 /**
- * Builds the service from a host's capabilities: store → secrets → migrations → system → routes → HTTP server, and the graceful
+ * Builds the service from a host's capabilities: store → secrets → migrations → hold → system → routes → HTTP server, and the graceful
  * stop. It only wires: the pipeline is in `actors/delivery/`, the routes are in `routes/`. While the store is in a
  * transfer, a standby runs in place of all that (`modes/`).
  */
@@ -17,7 +17,7 @@ import { realIds } from "../lib/runtime/ports.ts";
 import { makeTelemetry } from "../lib/runtime/telemetry.ts";
 import { inTime } from "../lib/runtime/waits.ts";
 import { SideThread } from "../lib/runtime/workers/side_thread.ts";
-import { notesOf, type ParsedConfig, secretsInStore } from "../lib/settings/config.ts";
+import { mayCreateStore, notesOf, type ParsedConfig, secretsInStore } from "../lib/settings/config.ts";
 import { isNewFile } from "../lib/settings/store_setting.ts";
 import { Away } from "../lib/store/faults/away.ts";
 import { firstDue } from "../lib/store/jobs/jobs.ts";
@@ -35,6 +35,7 @@ import type { Mode, OpenFoundation, Service } from "./modes/mode.ts";
 import { startStandby } from "./modes/standby.ts";
 import { Supervisor } from "./modes/supervisor.ts";
 import { requireMailer, wireAlerts } from "./wire_alerts.ts";
+import { withLiveState } from "./wire_live_state.ts";
 import { loggingProgress, migrateStore } from "./wire_migrations.ts";
 import { listenSettings, wireRelays, wireServices } from "./wire_routes.ts";
 import { checkSecrets } from "./wire_secrets.ts";
@@ -89,17 +90,18 @@ async function startMode(host: Host, parsed: ParsedConfig, options: ServiceOptio
   if (found.schema instanceof StoreInTransferError) {
     return await startStandby(found, found.schema.state, output);
   }
-  const foundation: Foundation = { ...found, schema: found.schema };
-  const { config, opened, schema, telemetry: { log } } = foundation;
+  const unmigrated: Foundation = { ...found, schema: found.schema };
+  const { opened, schema, telemetry: { log } } = unmigrated;
   opened.takeOverExpiry?.(opened.guardedClock);
-  const onDamage = wireQuarantine(foundation);
-  await checkSecrets(foundation);
+  const onDamage = wireQuarantine(unmigrated);
+  await checkSecrets(unmigrated);
   try {
-    await migrateStore(foundation, options.onMigrationStep);
+    await migrateStore(unmigrated, options.onMigrationStep);
   } catch (error) {
     if (error instanceof StoreInTransferError) return await startMode(host, parsed, options);
     throw error;
   }
+  const foundation = await withLiveState(unmigrated), { config, liveState } = foundation;
   const { deliveries } = config.pipeline, proxyHealth = proxyHealthOf(host, config);
   const { system, writeProbe, stats, usageCounter, sampler, dialer, sandbox } = wireSystem(
     foundation,
@@ -119,7 +121,7 @@ async function startMode(host: Host, parsed: ParsedConfig, options: ServiceOptio
     away,
     thread,
     notes: [
-      ...deliveries ? [] : [DELIVERIES_OFF_NOTE],
+      ...parsed.pipeline.deliveries ? [] : [DELIVERIES_OFF_NOTE],
       ...notesOf(parsed, storage),
       ...host.assets.notes ?? [],
     ],
@@ -169,7 +171,7 @@ async function startMode(host: Host, parsed: ParsedConfig, options: ServiceOptio
     transport: config.httpTransport,
     egress_proxy: config.egress.proxy?.host,
   });
-  if (!deliveries) log.warn("deliveries_off", { reason: "nothing_is_sent_and_no_outbox_is_read" });
+  if (!parsed.pipeline.deliveries) log.warn("deliveries_off", { reason: "nothing_is_sent_and_no_outbox_is_read" });
   if (descriptors !== null && descriptors.limit < descriptors.needed) {
     const { limit, needed, attempts, inbound } = descriptors;
     log.warn("open_files_limit_low", { limit, needed, max_attempts: attempts, max_connections: inbound });
@@ -188,7 +190,7 @@ async function startMode(host: Host, parsed: ParsedConfig, options: ServiceOptio
     store: foundation,
     pipeline: { services, system },
     refresh: () => schema.refresh(),
-    outdated: schema.transferBegun,
+    outdated: Promise.race([schema.transferBegun, liveState.changed]),
     busy: () => system.background.busy,
     async nextDueAt() {
       if (!deliveries) return Infinity;
@@ -237,6 +239,7 @@ async function openFoundation(
     ids: realIds(host.now),
     random,
     credential: parsed.logins?.store,
+    mustExist: !mayCreateStore(parsed),
     migrating: loggingProgress(
       makeLog(parsed.log, host.now, options.write ?? console.log),
       clock,

@@ -2,6 +2,9 @@
 import { hash } from "node:crypto";
 import { requireStoreSecrets } from "../actors/accounts/secrets/store_secrets.ts";
 import { secretChecksOf } from "../actors/accounts/secrets/secret_checks.ts";
+import { removeGeneratedSecrets, revokeDevKeys } from "../actors/accounts/secrets/trial_remains.ts";
+import { realIds } from "../lib/runtime/ports.ts";
+import { makeCommitter } from "../lib/store/commit/committer.ts";
 import { HOUR_MS } from "../lib/limits.ts";
 import { countEndpoints } from "../actors/accounts/secrets/master_key.ts";
 import type { Foundation } from "./wire_system.ts";
@@ -16,10 +19,11 @@ const CHECK_CACHED_MS = HOUR_MS;
 export async function checkSecrets(foundation: Foundation): Promise<void> {
   const { host, config, opened, now, schema } = foundation, cached = schema.secretsChecked;
   const usesCache = !host.lifetime.backgroundTimers;
-  const digest = hash("sha256", JSON.stringify(secretChecksOf(config.secrets)), "hex");
+  const digest = hash("sha256", JSON.stringify([secretChecksOf(config.secrets), config.env]), "hex");
   if (usesCache && cached?.digest === digest && Math.abs(now() - cached.at) < CHECK_CACHED_MS) return;
   try {
     await checkAndLog(foundation);
+    if (config.env === "production") await removeTrialRemains(foundation);
     if (usesCache) await schema.noteSecretsChecked(digest);
   } catch (error) {
     opened.kv.close();
@@ -38,4 +42,10 @@ async function checkAndLog(foundation: Foundation): Promise<void> {
   if (unreadable > 0) {
     log.warn("endpoints_unreadable", { count: unreadable, reason: "doctor_lists_them" });
   }
+}
+
+async function removeTrialRemains({ host: { storage }, config, opened: { kv }, now, telemetry: { log } }: Foundation): Promise<void> {
+  const d = { kv, now, storage, ids: realIds(now), committer: makeCommitter(kv, { maxInFlight: 1 }) };
+  for (const key_id of await revokeDevKeys(d)) log.warn("dev_key_revoked", { key_id });
+  if (await removeGeneratedSecrets(d, config)) log.info("generated_secrets_removed");
 }

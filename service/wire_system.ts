@@ -20,6 +20,7 @@ import type { Config, Settings } from "../lib/settings/config.ts";
 import { ConfigError } from "../lib/settings/config_error.ts";
 import { settingsOfStore } from "../lib/settings/pipeline.ts";
 import { WriteProbe } from "../lib/store/faults/write_probe.ts";
+import type { LiveState } from "../lib/store/live/live_state.ts";
 import type { OpenedStore } from "../lib/store/open_store.ts";
 import type { Schema } from "../lib/store/versions/schema.ts";
 import { descriptorBudgetOf, guardRulesOf, type Host } from "./host.ts";
@@ -34,6 +35,8 @@ export interface Foundation {
   /** Unix ms, by the clock that all instances of the store go by. */
   now(): number;
   schema: Schema;
+  /** Absent until the store is migrated. */
+  liveState?: LiveState;
   telemetry: Telemetry;
 }
 
@@ -93,6 +96,7 @@ export function wireSystem(
     kv,
     schema,
     guardedClock: opened.guardedClock,
+    liveState: foundation.liveState,
     ports: { now, signingTime: host.now, clock, timers, random, ids, cpu, resolver, dialer, sandbox, disk },
     rules: guardRulesOf(host, config, port),
     sealer: makeSealer(masterKey.bytes, masterKeyNext?.bytes ?? null, random),

@@ -199,12 +199,14 @@ function editList(
   });
 }
 
+export const maskedAddress = (address: string): string => address.replace(/^(.{0,2}).+@/u, "$1***@");
+
 /** An edit adds, replaces or removes one recipient. Only its list has the whole address (P1): the log has `op***@example.com`. */
 function listChanges(old: AlertRecipient[], list: AlertRecipient[]): FieldChange[] {
   const added = list.find((one) => !old.includes(one)),
     removed = added ? undefined : old.find((one) => !list.includes(one));
   const [from, to] = [removed, added].map((one) => ({
-    address: one?.address.replace(/^(.{0,2}).+@/u, "$1***@"),
+    address: one && maskedAddress(one.address),
   }));
   return changesOf(from!, to!, ["address"]);
 }

@@ -10,6 +10,7 @@ import type { Kv } from "../../lib/store/kv.ts";
 import type { Schema } from "../../lib/store/versions/schema.ts";
 import { watchWrites } from "../../lib/store/watched_committer.ts";
 import type { GuardedClock } from "../../lib/store/clock/guarded_clock.ts";
+import type { LiveState } from "../../lib/store/live/live_state.ts";
 import { MINUTE_MS } from "../../lib/limits.ts";
 import { VersionList } from "../../lib/store/events/version_list.ts";
 import { versionKeys } from "../../lib/store/rows/payload_versions.ts";
@@ -20,6 +21,8 @@ export interface CoreDeps extends Pick<CommitterOptions, "commitFailed"> {
   schema?: Schema | undefined;
   /** The clock behind `ports.now`. Absent where that is never wrong, as in the bench. */
   guardedClock?: GuardedClock | undefined;
+  /** Absent where the store is never restored, as in the bench. */
+  liveState?: LiveState | undefined;
   ports: Ports;
   sealer: Pick<Sealer, "seal" | "open">;
   /** The key of deterministic ids. */
@@ -42,7 +45,7 @@ const MAX_SIGNING_OFFSET_MS = 4 * MINUTE_MS;
 const NO_SANDBOX: Sandbox = { run: async () => ({ kind: "busy" }) };
 
 export function wireCore(
-  { kv, schema, sealer, hashKey, commitFailed, guardedClock, ...deps }: CoreDeps,
+  { kv, schema, sealer, hashKey, commitFailed, guardedClock, liveState, ...deps }: CoreDeps,
   hooks: CoreHooks,
 ) {
   const { now, signingTime = now, clock, timers, ids, random, cpu, disk, sandbox = NO_SANDBOX } = deps.ports;
@@ -62,6 +65,7 @@ export function wireCore(
     hashKey,
     now,
     guardedClock,
+    liveState,
     /** The time for deletions and for all else that cannot be undone (K1), Unix ms. */
     horizon: guardedClock?.horizon ?? now,
     /** Null: nothing suggests that the time of an attempt or of its signature is wrong. */

@@ -1,9 +1,10 @@
 /**
- * `serve --no-deliveries`: the API and the console work on a restored copy, and nothing leaves it. The pump never starts,
- * so no job is claimed and no attempt is used. New events and replays wait in the store for a normal start.
+ * An instance from which nothing leaves: its store is held, or it runs with `--no-deliveries`. The pump never starts,
+ * so no job is claimed and no attempt is used. New events wait in the store.
  */
 import { ApiError } from "../../lib/errors.ts";
 import type { GuardedHttp } from "../../lib/http/guard/guarded_http.ts";
+import type { LiveState } from "../../lib/store/live/live_state.ts";
 import type { Check } from "./readiness.ts";
 
 export const DELIVERIES_OFF_NOTE: string =
@@ -43,4 +44,13 @@ export const withDeliveriesOff = (check: Check): Check =>
 export const withoutSending = (http: GuardedHttp): GuardedHttp => ({
   ...http,
   send: () => Promise.reject(deliveriesOff("send a request")),
+});
+
+/** A restored database may take the store's place under a running instance. Its pipeline needs a moment to stop (S2). */
+export const onlyWhileLive = (http: GuardedHttp, state: LiveState): GuardedHttp => ({
+  ...http,
+  send: (request) =>
+    state.numbering !== null && state.hold === null ? http.send(request) : state.isLive().then((isLive) =>
+      isLive ? http.send(request) : { outcome: { kind: "ours", reason: "store_held" }, durationMs: 0 }
+    ),
 });

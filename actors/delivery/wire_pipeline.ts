@@ -9,7 +9,7 @@ import type { Core, CoreDeps } from "../core/wire.ts";
 import { makeEventPolicies } from "./attempts/event_policies.ts";
 import { makeExchanges } from "./attempts/responses/exchange_store.ts";
 import { makeScheduleOf, nextDelayMs } from "./attempts/retry_schedule.ts";
-import { withoutSending } from "./deliveries_off.ts";
+import { onlyWhileLive, withoutSending } from "./deliveries_off.ts";
 import { makeDirectory } from "./endpoints/directory.ts";
 import { NoticePublisher } from "./endpoints/notice_publisher.ts";
 import { makeSecrets } from "./endpoints/secrets.ts";
@@ -110,7 +110,8 @@ export function wirePipeline(core: Core, deps: PipelineDeps, hooks: PipelineHook
 function sharedByStages(core: Core, deps: PipelineDeps, observer: FlowObserver) {
   const { timers, clock, now, random, pacer } = core, { resolver, dialer, cpu } = deps.ports;
   const guarded = makeGuardedHttp({ rules: deps.rules, resolver, dialer, timers, now, clock });
-  const http = core.deliveries ? deps.around?.(guarded) ?? guarded : withoutSending(guarded);
+  const sending = core.deliveries ? deps.around?.(guarded) ?? guarded : withoutSending(guarded);
+  const http = core.liveState && core.kv.server ? onlyWhileLive(sending, core.liveState) : sending;
   const directory = makeDirectory(core);
   core.watched.onWrite(endpointKeys.endpointsRevision(), () => directory.invalidate());
   const { windowOf, keepsAnswers } = makeEventPolicies(core), scheduleOf = makeScheduleOf(core.retrySchedule);

@@ -30,7 +30,8 @@ import { writableVersion } from "../../lib/store/versions/schema.ts";
 import { indexWrites } from "../../lib/store/events/event_index.ts";
 import type { StoredEvent } from "../../lib/store/events/event_store.ts";
 import type { Appended, Tx } from "./owner.ts";
-import { Turn } from "./turn.ts";
+import { floorOf } from "../../lib/store/live/sequence_floor.ts";
+import { fromFloor, Turn } from "./turn.ts";
 import { Cache, isUnexpired } from "../../lib/runtime/cache.ts";
 import type { SentExtras } from "../event_types/check_extras.ts";
 import { requireRepeat } from "./repeats.ts";
@@ -155,8 +156,9 @@ export function makeOutbox(deps: OutboxDeps) {
       if (schema !== null) requireUpgraded(schemaOfRows(schema).version);
       // The library is no instance of the service, so it reads for itself which forms the store takes (U1).
       const format = schema === null ? undefined : { version: writableVersion(schema, now()) };
+      const floor = schema === null ? 0 : floorOf(schemaOfRows(schema), now());
       const run = <T>(owner: OwnerRef, command: (tx: Tx) => Promise<T> | T) =>
-        turnOnto(operation, carried, { owner, tenant: row, format }, command);
+        turnOnto(operation, carried, { owner, tenant: row, format, floor }, command);
       const registers = (row.policy?.unknown_types ?? deps.unknownTypes) === "register";
       const request = sender && registers ? eventTypes.sentBy(sender) : undefined,
         types = request ?? eventTypes;
@@ -190,12 +192,12 @@ export function makeOutbox(deps: OutboxDeps) {
   async function turnOnto<T>(
     operation: Atomic,
     carried: Carried,
-    { owner, tenant, format }: { owner: OwnerRef; tenant: TenantRow; format: StoreFormat },
+    { owner, tenant, format, floor }: { owner: OwnerRef; tenant: TenantRow; format: StoreFormat; floor: number },
     command: (tx: Tx) => Promise<T> | T,
   ): Promise<T> {
     const name = `${owner.tenant} ${owner.id}`;
     const [meta, ordering] = await kv.getMany([ownerKeys.ownerMeta(owner), orderKeys.ordering()]);
-    const before = carried.seqs.get(name) ?? { seq: meta.value ?? 0, versionstamp: meta.versionstamp };
+    const before = carried.seqs.get(name) ?? fromFloor({ seq: meta.value ?? 0, versionstamp: meta.versionstamp }, floor);
     const orders = ordering.value && !carried.seqs.has(name) ? await ordersOf(kv, tenant) : null;
     const turn = new Turn(
       { ...deps, schema: format },
@@ -203,6 +205,7 @@ export function makeOutbox(deps: OutboxDeps) {
       tenant,
       before,
       orders === null ? [] : await newLines(kv, orders, owner, before),
+      floor,
     );
     const result = await turn.step(command) as T;
     const unit = turn.unit();

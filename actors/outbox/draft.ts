@@ -11,6 +11,9 @@ import { eventWrites, type StoredEvent, unpack } from "../../lib/store/events/ev
 import type { PayloadLayout } from "../../lib/store/events/payload/layout.ts";
 import type { Key, KvKey } from "../../lib/store/key.ts";
 import { type Check, setRow, type Write } from "../../lib/store/kv.ts";
+import { nextSequence } from "../../lib/store/live/sequence_floor.ts";
+import { ownerName } from "../../lib/store/orders.ts";
+import { HOLE_KEPT_MS, orderKeys } from "../../lib/store/rows/order.ts";
 import { type EventAlias, eventKeys } from "../../lib/store/rows/events.ts";
 import type { OwnerRef } from "../../lib/store/rows/owners.ts";
 import type { TenantRow } from "../../lib/store/rows/tenants.ts";
@@ -112,7 +115,8 @@ export class Draft implements Tx {
     if (alias !== null && event.isUnseen) this.turn.assumeAbsent(eventKeys.eventAlias(alias, this.owner));
     const full = event.always ? null : this.turn.deps.storage?.refusal(this.tenant);
     // An owner's first event is no duplicate, and its commit checks that the owner still has no meta row.
-    const isFirst = !full && this.turn.counts && this.seq === 0 && this.turn.meta.versionstamp === null;
+    const { counts, meta } = this.turn;
+    const isFirst = !full && counts && this.seq === meta.seq && meta.versionstamp === null;
     const before = alias === null || isFirst ? null : await this.#firstUnder(alias);
     if (before !== null) {
       if (this.#mustMatch(event, before.appended)) {
@@ -123,7 +127,7 @@ export class Draft implements Tx {
       return this.lastAppended = before.appended;
     }
     if (full) throw full;
-    const place = { owner: this.owner, tenant: this.tenant, seq: this.turn.counts ? this.seq + 1 : null };
+    const place = { owner: this.owner, tenant: this.tenant, seq: counts ? this.#nextSequence() : null };
     const { staged } = event,
       stored = staged?.event ?? storedEventOf(event, this.ids.ulid() as EventKey, place);
     if (staged !== undefined) {
@@ -148,6 +152,12 @@ export class Draft implements Tx {
     this.lastAppended = appended(stored, alias, false);
     if (event.warnings !== undefined) this.lastAppended.warnings = event.warnings;
     return this.lastAppended;
+  }
+
+  #nextSequence(): number {
+    const next = nextSequence(this.seq, this.turn.floor);
+    if (next > this.seq + 1) this.set(orderKeys.hole(ownerName(this.owner), next - 1), this.seq + 1, HOLE_KEPT_MS);
+    return next;
   }
 
   /**

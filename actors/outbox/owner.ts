@@ -11,7 +11,7 @@
  * On a store where tenants are deleted, the commit also checks the tenant's row, which is cached here.
  * So it does while a failover could still lose a tenant that an event has created.
  * Keeps O1: an event exists if and only if its state change committed.
- * Keeps O2: `sequence` strictly increases and is never reused.
+ * Keeps O2: `sequence` strictly increases and is never reused. After a restore or a failover it jumps to the store's floor.
  */
 import { ApiError, type FieldError, invariant, notFound } from "../../lib/errors.ts";
 import type { EventId, EventKey, GivenId, IdentityId, Ids, TenantId } from "../../lib/ids.ts";
@@ -29,7 +29,8 @@ import { newLines, ordersOf } from "../../lib/store/orders.ts";
 import { fitted, type MemoryDeps } from "../../lib/memory.ts";
 import type { StagedEvent } from "./large_event.ts";
 import type { Storage } from "./storage/storage.ts";
-import { MAX_READS_OF_OTHERS, Turn, TurnFull } from "./turn.ts";
+import type { LiveState, Numbering } from "../../lib/store/live/live_state.ts";
+import { fromFloor, MAX_READS_OF_OTHERS, type Meta, Turn, TurnFull } from "./turn.ts";
 import type { Priority } from "../../lib/events/priority.ts";
 import type { NewExtras } from "../../lib/store/events/payload/extras.ts";
 
@@ -147,6 +148,8 @@ export interface OwnerDeps extends CommitDeps, MemoryDeps {
   schema?: StoreFormat;
   /** See `Owners`. */
   maxReads?: number;
+  /** Absent where the store is never restored, as in the bench. */
+  liveState?: Pick<LiveState, "numbering" | "refresh"> | undefined;
   /** Who may store more. Absent where nobody is refused. */
   storage?: Pick<Storage, "met" | "refusal">;
 }
@@ -162,16 +165,12 @@ const REPLICATION_LAG_MS = 2 * MINUTE_MS;
 /** Past these a turn takes no further command, so that the last one still fits its commit. */
 const TURN_MUTATIONS = MAX_MUTATIONS_PER_COMMIT / 4;
 const TURN_BYTES = 200_000;
+const NO_FLOOR: Numbering = { floor: 0, check: null };
 
 interface Waiting {
   command(tx: Tx): unknown;
   resolve(value: unknown): void;
   reject(error: unknown): void;
-}
-
-interface Meta {
-  seq: number;
-  versionstamp: string | null;
 }
 
 /** What appends know of a tenant. */
@@ -213,7 +212,10 @@ export function makeOwners(deps: OwnerDeps): Owners {
   const maxActors = fitted(MAX_ACTORS, deps);
   /** Until then no meta row is kept for the next command, Unix ms. One that is old costs a commit. */
   let sharedUntil = -Infinity;
-  const maxReads = deps.maxReads ?? MAX_READS_OF_OTHERS;
+  const { liveState } = deps;
+  // The check of the floor needs a slot.
+  const maxReads = (deps.maxReads ?? MAX_READS_OF_OTHERS) - (liveState && deps.kv.onFailover ? 1 : 0);
+  const turnDeps = { ...deps, maxReads };
   /** The tenant's check needs a slot. Events without an owner have that of the meta row. */
   const guardedDeps = { ...deps, maxReads: maxReads - 1 };
   deps.kv.onFailover?.(() => tenants.clear());
@@ -278,7 +280,10 @@ export function makeOwners(deps: OwnerDeps): Owners {
         const before = batch;
         batch = [];
         actor.waiting.unshift(...before);
-        const turn = await startTurn(actor, known);
+        const numbering = liveState && isNumbered(actor.owner)
+          ? liveState.numbering ?? await liveState.refresh()
+          : NO_FLOOR;
+        const turn = await startTurn(actor, known, numbering.floor);
         const results: (() => void)[] = [];
         do {
           const waiting = actor.waiting.shift()!;
@@ -295,6 +300,7 @@ export function makeOwners(deps: OwnerDeps): Owners {
         } while (actor.waiting.length > 0 && !turn.exceeds(TURN_MUTATIONS, TURN_BYTES) && mayJoin());
         const unit = turn.unit(), guard = guardOf(known, actor.owner, turn.meta);
         if (guard !== null) unit?.checks.push(guard);
+        if (numbering.check !== null) unit?.checks.push(numbering.check);
         const settled = unit === null ? null : await deps.committer.commit(unit);
         // Also without a commit: a duplicate of a deleted tenant's event must not be acknowledged.
         if (guard !== null && !settled?.ok && !await stillHolds(guard)) {
@@ -311,6 +317,8 @@ export function makeOwners(deps: OwnerDeps): Owners {
         if (settled === null || settled.ok) return results.forEach((settle) => settle());
         for (const listener of turn.conflictListeners) listener();
         actor.meta = null;
+        // The floor is seldom the cause, so the next try does not wait for it. A failure shows in that try.
+        if (numbering.check !== null) liveState!.refresh().catch(() => {});
         if (turn.counts) sharedUntil = deps.now() + SHARED_MS;
         if (conflicts >= MAX_CONFLICTS) {
           throw new ApiError(
@@ -327,16 +335,16 @@ export function makeOwners(deps: OwnerDeps): Owners {
     }
   }
 
-  async function startTurn(actor: Actor, known: Known): Promise<Turn> {
+  async function startTurn(actor: Actor, known: Known, floor: number): Promise<Turn> {
     const { tenant, orders, ordersName } = known;
     actor.meta ??= await loadMeta(actor);
     actor.expected = null;
     invariant(Number.isSafeInteger(actor.meta.seq), "O2");
-    const { owner, meta } = actor,
-      lined = orders === null || actor.lined === ordersName || !isNumbered(owner);
+    const { owner } = actor, meta = fromFloor(actor.meta, floor);
+    const lined = orders === null || actor.lined === ordersName || !isNumbered(owner);
     const lines = lined ? [] : await newLines(deps.kv, orders, owner, meta);
     const needsSlot = guardOf(known, owner, meta) !== null && isNumbered(owner);
-    return new Turn(needsSlot ? guardedDeps : deps, owner, tenant, meta, lines);
+    return new Turn(needsSlot ? guardedDeps : turnDeps, owner, tenant, meta, lines, floor);
   }
 
   async function stillHolds({ key, versionstamp }: Check): Promise<boolean> {

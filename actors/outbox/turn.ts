@@ -43,6 +43,16 @@ const RESERVED_KEY_BYTES = 3_000;
 /** Thrown when a command does not fit. It waits for the next turn. */
 export class TurnFull extends Error {}
 
+/** An owner's counter, as its meta row has it. */
+export interface Meta {
+  seq: number;
+  versionstamp: string | null;
+}
+
+/** A new owner may have had events that the store has lost, so it begins at the floor. */
+export const fromFloor = (meta: Meta, floor: number): Meta =>
+  meta.versionstamp === null && floor > 0 ? { seq: floor, versionstamp: null } : meta;
+
 export class Turn {
   seq: number;
   /** Whether the owner numbers its events. */
@@ -69,9 +79,11 @@ export class Turn {
     readonly deps: TurnDeps,
     readonly owner: OwnerRef,
     readonly tenant: TenantRow,
-    readonly meta: { seq: number; versionstamp: string | null },
+    readonly meta: Meta,
     /** The owner's lines that begin with this turn (Q1). */
     readonly lines: readonly Write[],
+    /** No event gets a sequence up to this one (`lib/store/live/sequence_floor.ts`). */
+    readonly floor: number = 0,
   ) {
     if (lines.length > 0) ({ bytes: this.#bytes, keyBytes: this.#keyBytes } = measure([], lines));
     this.seq = meta.seq;

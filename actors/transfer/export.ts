@@ -1,6 +1,7 @@
 /** The source's side of a transfer: freeze the store, read its pages, thaw it. Each call may be repeated. */
 import * as z from "zod";
 import { invalidState } from "../../lib/errors.ts";
+import { promoted, withHold } from "../../lib/store/live/hold.ts";
 import { NO_VERSION, type SchemaRow, type StoreSchema } from "../../lib/store/rows/store.ts";
 import { SchemaTooNewError } from "../../lib/store/versions/schema.ts";
 import { cursor, type Page } from "../../lib/store/transfer/page.ts";
@@ -34,12 +35,22 @@ export async function freeze(d: TransferDeps): Promise<void> {
   await commitState(audited(d, "store.frozen_for_export", id), state, frozenRow(id, state.row));
 }
 
-/** @throws ApiError 409 during an import */
+/** The copy is complete and takes this store's place, so this one is held from now on (S2). */
+export async function finishExport(d: TransferDeps): Promise<void> {
+  const state = await readState(d);
+  await commitState(d.kv.atomic(), state, withHold(state.row, { reason: "moved", as_of: d.now() }));
+}
+
+/**
+ * A thaw after a move goes back to this store. The copy may have given out sequences meanwhile (O2).
+ * @throws ApiError 409 during an import
+ */
 export async function thaw(d: TransferDeps): Promise<void> {
   const state = await readState(d), { transfer } = state.row;
   if (state.row.unfinished) throw importUnfinished("thaw");
   if (transfer === undefined) return;
-  await commitState(audited(d, "store.thawed", transfer.id), state, transfer.schema);
+  const { schema } = transfer, next = schema.hold?.reason === "moved" ? promoted(schema, d.now()) : schema;
+  await commitState(audited(d, "store.thawed", transfer.id), state, next);
 }
 
 /**

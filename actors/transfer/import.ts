@@ -131,7 +131,8 @@ export async function finishImport(d: TransferDeps, id: string): Promise<void> {
       "Run pylota-webhooks store copy again.",
     );
   }
-  const { source, rows, bytes, schema } = transfer;
+  // The source's database says nothing about this one.
+  const { source, rows, bytes, schema: { database: _, ...schema } } = transfer;
   const operation = audited(d, "store.imported", source).set(storeKeys.lastImport(), {
     id,
     source,

@@ -6,12 +6,13 @@ import { mkdir, readFile, rm, writeFile } from "node:fs/promises";
 import { dirname } from "node:path";
 import { secretsPath } from "../../lib/settings/local_secrets.ts";
 import { exists, FOLDER_MODE, hasCode, PRIVATE_MODE } from "../../runtimes/shared/files.ts";
-import { schemaOfRows, schemaRow, storeKeys } from "../../lib/store/rows/store.ts";
+import { HOLD_EFFECT, HOLD_FIX } from "../../lib/store/live/hold.ts";
+import type { StoredHold } from "../../lib/store/rows/store.ts";
 import { VERSIONS } from "../../migrations/versions.ts";
-import type { ProcessHost } from "../../service/host.ts";
 import { copyStore, mustBeFile } from "./copy_store.ts";
-import { type Command, Refused } from "../command.ts";
-import { openStore, settingsOf } from "../open_store.ts";
+import type { Copied } from "./sqlite_backup.ts";
+import { type Command, type Line, Refused } from "../command.ts";
+import { settingsOf } from "../open_store.ts";
 import { storeArgument, storeOption } from "../store_argument.ts";
 import { announceStore } from "../store_target.ts";
 
@@ -37,14 +38,8 @@ export const backupCommands: Command[] = [
           "Create it, or mount its disk.",
         );
       }
-      const secrets = await copySecrets(store, file);
-      let copied;
-      try {
-        copied = await copyStore(store, file, line.host);
-      } catch (error) {
-        if (secrets !== null) await rm(secrets);
-        throw error;
-      }
+      const hold: StoredHold = { reason: "backup", as_of: line.host.now() };
+      const { secrets, schema_version: _, ...copied } = await copyWithSecrets(line, store, file, hold);
       line.answer(
         { file, secrets, ...copied },
         `${file}: ${copied.rows} rows, ${copied.bytes} bytes, everything up to version ${copied.versionstamp}\n` +
@@ -57,7 +52,7 @@ export const backupCommands: Command[] = [
   {
     name: "restore",
     kind: "offline",
-    summary: "create a new store from a backup; an existing file is never overwritten",
+    summary: "create a new, held store from a backup; an existing file is never overwritten",
     args: ["FILE"],
     options: { to: { value: "PATH", about: "the new store's file (default PM_STORE)" } },
     examples: [
@@ -77,29 +72,33 @@ export const backupCommands: Command[] = [
       mustBeFile(line.host.storage, to);
       await announceStore(line, to);
       await mkdir(dirname(to), { recursive: true, mode: FOLDER_MODE });
-      const secrets = await copySecrets(file, to);
-      try {
-        const copied = await copyStore(file, to, line.host);
-        const version = await schemaOf(line.host, to);
-        line.remark(
-          "warning: a restore undoes later revocations, deletions, cancellations, erasures and rotations. Start " +
-            "with serve --no-deliveries, and repeat them from an exported audit log: see /docs/operate/restore",
-        );
-        line.answer(
-          { file: to, secrets, ...copied, schema_version: version },
-          `${to}: ${copied.rows} rows, everything up to version ${copied.versionstamp}\n` +
-            (secrets === null ? `${keepSecrets()}\n` : `${secrets}: its secrets\n`) +
-            (version > VERSIONS.length ? "It is of a newer release: start that one on it.\n" : "") +
-            "What was delivered since the copy is delivered again: receivers deduplicate by webhook-id. " +
-            "What was appended since is gone, and its sequence numbers are assigned again.",
-        );
-      } catch (error) {
-        if (secrets !== null) await rm(secrets);
-        throw error;
-      }
+      const copied = await copyWithSecrets(line, file, to, { reason: "backup" });
+      line.answer(
+        { file: to, ...copied },
+        `${to}: ${copied.rows} rows, everything up to version ${copied.versionstamp}\n` +
+          (copied.secrets === null ? "" : `${copied.secrets}: its secrets\n`) +
+          (copied.schema_version > VERSIONS.length ? "It is of a newer release: start that one on it.\n" : "") +
+          `The store is held. ${HOLD_EFFECT}\n${HOLD_FIX}`,
+      );
     },
   },
 ];
+
+/** A trial's copy gets the trial's secrets. Those of production never lie beside a backup. */
+async function copyWithSecrets(
+  line: Line,
+  from: string,
+  to: string,
+  hold: StoredHold,
+): Promise<Copied & { secrets: string | null; schema_version: number }> {
+  const { schema, ...copied } = await copyStore(from, to, line.host, hold);
+  const isProduction = [line.env.PM_ENV, schema?.environment].includes("production");
+  const secrets = isProduction ? null : await copySecrets(from, to).catch(async (error) => {
+    await rm(to);
+    throw error;
+  });
+  return { secrets, ...copied, schema_version: schema?.version ?? 0 };
+}
 
 /**
  * Copies the development secrets that lie beside a store. Null: there are none, they come from the
@@ -128,15 +127,5 @@ async function copySecrets(from: string, to: string): Promise<string | null> {
 }
 
 const keepSecrets = (): string =>
-  `Its secrets are not in it. Keep ${SECRET_NAMES.join(", ")} (those that are set) with it: ` +
+  `Its secrets are not in it. Keep ${SECRET_NAMES.join(", ")} (those that are set) in another place: ` +
   "without them no endpoint's secret opens and no API key is known.";
-
-async function schemaOf(host: ProcessHost, path: string): Promise<number> {
-  const { kv } = await openStore(host, path);
-  try {
-    const row = schemaRow.safeParse((await kv.get(storeKeys.schema())).value).data;
-    return row === undefined ? 0 : schemaOfRows(row).version;
-  } finally {
-    kv.close();
-  }
-}

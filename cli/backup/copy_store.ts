@@ -9,22 +9,25 @@ import { lstat, open, rm, stat, writeFile } from "node:fs/promises";
 import { dirname } from "node:path";
 import type { Random } from "../../lib/runtime/ports.ts";
 import { driverIn } from "../../lib/store/open_store.ts";
+import type { StoredHold, StoreSchema } from "../../lib/store/rows/store.ts";
 import type { Storage } from "../../lib/store/storage.ts";
 import { hasCode, PRIVATE_MODE, publishDraft } from "../../runtimes/shared/files.ts";
+import { markBackup } from "./mark_backup.ts";
 import { BackupError, type Copied, copyRows, inspect } from "./sqlite_backup.ts";
 
 /** What SQLite keeps beside a database. */
 const COMPANIONS = ["", "-wal", "-shm", "-journal"];
 
 /**
- * Copies the KV file `from` to `to`. Neither `to` nor a file that SQLite would keep beside it may exist.
+ * Copies the KV file `from` to `to`, which starts held. Neither `to` nor a file that SQLite would keep beside it may exist.
  * @throws BackupError when `from` is no KV file, `to` is taken, or the disk refuses.
  */
 export async function copyStore(
   from: string,
   to: string,
   { storage, random }: { storage: Storage; random: Pick<Random, "bytes"> },
-): Promise<Copied> {
+  hold: StoredHold = { reason: "backup" },
+): Promise<Copied & { schema: StoreSchema | null }> {
   mustBeFile(storage, from);
   mustBeFile(storage, to);
   for (const companion of COMPANIONS) await refuseTaken(to + companion);
@@ -34,7 +37,7 @@ export async function copyStore(
     // From its first byte on nobody else may read it.
     await writeFile(draft, "", { flag: "wx", mode: PRIVATE_MODE });
     copyRows(from, draft);
-    const copied = inspect(draft);
+    const schema = markBackup(draft, hold), copied = inspect(draft);
     await persist(draft, "r+");
     const { size } = await stat(draft);
     // Of two copies that race for the name one fails.
@@ -45,7 +48,7 @@ export async function copyStore(
     await persist(dirname(to), "r").catch((error) => {
       if (!hasCode(error, "EPERM", "EACCES", "EISDIR", "EINVAL", "ENOTSUP")) throw error;
     });
-    return { ...copied, bytes: size };
+    return { ...copied, bytes: size, schema };
   } catch (error) {
     if (error instanceof BackupError) throw error;
     throw new BackupError(`Cannot copy ${from} to ${to}: ${(error as Error).message}.`, { cause: error });

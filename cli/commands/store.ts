@@ -11,6 +11,7 @@ import { byteSize } from "../../lib/text/text.ts";
 import { compactStore } from "../backup/compact_store.ts";
 import { type Command, CommandLineError, type Line, Refused } from "../command.ts";
 import { confirm } from "../confirm.ts";
+import { promoteCommand } from "../promote/command.ts";
 import { storeArgument, storeOption } from "../store_argument.ts";
 import { copyOpened, freezeAndDrain, withEnd, withSource, withTarget } from "../transfer/ends.ts";
 import { mustBeStore, mustExist } from "../transfer/places.ts";
@@ -36,6 +37,7 @@ const copyCommand: Command = {
       value: "STORE",
       about: "a new file, a database without a store, or an empty service: api+https://HOST",
     },
+    backup: { about: "make a backup: the source stays the live store, and the copy starts held" },
     replace: { about: "delete the rows of a frozen target" },
     salvage: { about: "copy what is readable of a damaged store, and list the other rows" },
   },
@@ -60,7 +62,7 @@ const copyCommand: Command = {
     await announceStore(line, to);
     if (line.has("replace")) await confirm(line, `--replace deletes every row of ${shown(line, to)}.`);
     const startedAt = realClock(), notice = (text: string): void => line.notice(text);
-    const options = { replace: line.has("replace"), progress: makeProgress(), notice };
+    const options = { replace: line.has("replace"), isBackup: line.has("backup"), progress: makeProgress(), notice };
     const { secrets = false, ...copied }: Copied & { secrets?: boolean } = overApi
       ? await withSource(
         line,
@@ -88,7 +90,7 @@ const copyCommand: Command = {
       },
       `${shown(line, to)}: ${copied.rows} rows, ${copied.bytes} bytes, in ${seconds} s. ` +
         `Each row was read back and compared.\n` + (salvage ? `${salvage.report()}\n` : "") +
-        nextSteps(from, to, secrets),
+        nextSteps(from, to, secrets, line.has("backup")),
     );
   },
 };
@@ -181,7 +183,7 @@ const compactCommand: Command = {
   },
 };
 
-export const storeCommands: Command[] = [copyCommand, freezeCommand, thawCommand, compactCommand];
+export const storeCommands: Command[] = [copyCommand, promoteCommand, freezeCommand, thawCommand, compactCommand];
 
 /** A running service's URL, or a store as in `PM_STORE`, which is the default. */
 function sideOf(line: Line, option: string, given = line.text(option)): URL | string {
@@ -197,16 +199,20 @@ function sideOf(line: Line, option: string, given = line.text(option)): URL | st
 const shown = ({ host }: Line, side: URL | string): string =>
   side instanceof URL ? `api+${side.href.replace(/\/$/, "")}` : driverIn(host.storage, side).show(side);
 
-function nextSteps(from: URL | string, to: URL | string, secrets: boolean): string {
+function nextSteps(from: URL | string, to: URL | string, secrets: boolean, isBackup: boolean): string {
+  const ofSecrets = to instanceof URL
+    ? ""
+    : secrets
+    ? "Its secrets went with it.\n"
+    : "Its secrets are those of the service's environment.\n";
+  if (isBackup) return `${ofSecrets}The copy is held, and the source goes on as before.`;
   const target = to instanceof URL
     ? "The service runs on it now, with the old one's API keys."
-    : (secrets ? "Its secrets went with it.\n" : "Its secrets are those of the service's environment.\n") +
-      "Name it in PM_STORE and start the service.";
+    : "Name it in PM_STORE and start the service.";
   const source = from instanceof URL
-    ? "The old service stays frozen. If this copy is a backup, run: pylota-webhooks store thaw --store api+URL.\n" +
-      "If it is a move, do not thaw it"
-    : "Start none on the old store";
-  return `${target} ${source}: it would send again what waits there.`;
+    ? "The old service stays frozen. To go back to it, run: pylota-webhooks store thaw --store api+URL"
+    : "The old store is held. To go back to it, run: pylota-webhooks store promote";
+  return `${ofSecrets}${target}\n${source}`;
 }
 
 /** A line now and then: a large store takes minutes. */

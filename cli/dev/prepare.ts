@@ -2,7 +2,7 @@
 import { readFile, writeFile } from "node:fs/promises";
 import { DEV_RECEIVER_ID } from "../../actors/accounts/endpoints/declared/declaration.ts";
 import { createKey } from "../../actors/accounts/keys/api_keys.ts";
-import { ROLES } from "../../actors/accounts/keys/roles.ts";
+import { DEV_KEY } from "../../actors/accounts/secrets/trial_remains.ts";
 import { OperatorError } from "../../lib/errors.ts";
 import { hasCode, PRIVATE_MODE } from "../../runtimes/shared/files.ts";
 import type { Service } from "../../service/create_service.ts";
@@ -105,16 +105,7 @@ async function readState(path: string): Promise<DevState | null> {
 }
 
 async function newKey({ services }: Service): Promise<string> {
-  const { secret } = await createKey(
-    { ...services, pepper: services.config.keyPepper, mode: services.config.keyMode },
-    {
-      name: "development",
-      level: "platform",
-      permissions: [...ROLES.admin, "tenants:create"],
-      expires_at: null,
-    },
-    null,
-  );
+  const { secret } = await createKey(services, DEV_KEY, null);
   return secret;
 }
 

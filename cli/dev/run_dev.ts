@@ -9,6 +9,7 @@ import { parseId } from "../../lib/ids.ts";
 import { withDigits } from "../../lib/json/json.ts";
 import { stopOnSignal } from "../../lib/runtime/process_end.ts";
 import { readSettings } from "../../lib/settings/config.ts";
+import { devStatePath } from "../../lib/settings/local_secrets.ts";
 import { driverIn } from "../../lib/store/open_store.ts";
 import { createService, type Service } from "../../service/create_service.ts";
 import type { ProcessHost } from "../../service/host.ts";
@@ -63,7 +64,7 @@ export async function runDev(host: ProcessHost, options: DevOptions): Promise<vo
   const url = `http://127.0.0.1:${server.port}`;
   const state = await prepare(server, {
     receiverUrl: url + RECEIVER_PATH,
-    statePath: driverIn(host.storage, config.store).can.file ? `${config.store}.dev.json` : null,
+    statePath: driverIn(host.storage, config.store).can.file ? devStatePath(config.store) : null,
     hasExampleType: !hasTypes,
     hasExampleTenant: config.env === "local",
   });

@@ -15,7 +15,10 @@ import {
   checkSchema,
   checkTables,
   storeOpens,
+  schemaOf,
 } from "../../actors/doctor/store.ts";
+import { causeOfHold, HOLD_FIX } from "../../lib/store/live/hold.ts";
+import { environmentOf, holdOf } from "../../lib/store/live/recognise.ts";
 import { outboxesIn } from "../../actors/outbox/relay/outboxes.ts";
 import { tunnelledSockets } from "../../lib/http/proxy/sockets.ts";
 import { USES_FETCH } from "../../lib/http/without_identities.ts";
@@ -23,7 +26,7 @@ import { PgError } from "../../lib/postgres/connection.ts";
 import { ignoredParameterNotices } from "../../lib/postgres/url/notices.ts";
 import { realRandom } from "../../lib/runtime/ports.ts";
 import { makeSealer } from "../../lib/runtime/seal.ts";
-import { completeConfig, type ParsedConfig, parseSettings } from "../../lib/settings/config.ts";
+import { completeConfig, mayCreateStore, type ParsedConfig, parseSettings } from "../../lib/settings/config.ts";
 import { ConfigError } from "../../lib/settings/config_error.ts";
 import { LocalSecretsError, secretsPath } from "../../lib/settings/local_secrets.ts";
 import { driverIn } from "../../lib/store/open_store.ts";
@@ -77,7 +80,7 @@ export async function examineOffline(host: ProcessHost, skip: ReadonlySet<string
   if (parsed === null) return findings;
   let opened;
   try {
-    opened = await openStore(host, parsed.store);
+    opened = await openStore(host, parsed.store, { mustExist: !mayCreateStore(parsed) });
   } catch (error) {
     return [...findings, failed("store", (error as Error).message, "See above.")];
   }
@@ -88,6 +91,8 @@ export async function examineOffline(host: ProcessHost, skip: ReadonlySet<string
     const heartbeats = await liveHeartbeats(kv, now),
       instances = heartbeats.length;
     findings.push(storeOpens(can.file ? parsed.store : name, instances), await checkWrites(kv));
+    const hold = holdOf(await schemaOf(kv), environmentOf(parsed));
+    if (hold !== null) findings.push(failed("hold", `the store is held, because ${causeOfHold(hold)}`, HOLD_FIX));
     findings.push(await checkSchema(kv, VERSIONS.length), ...await checkClock(kv, host.now, opened));
     findings.push(
       ...checkTables(opened),
@@ -122,6 +127,7 @@ export async function examineOffline(host: ProcessHost, skip: ReadonlySet<string
     findings.push(...await Array.fromAsync(corrected.checkTypes()));
     const whyNoTls = parsed.httpTransport === "fetch" ? USES_FETCH : undefined;
     findings.push(...checkCertificates(rows, host.now(), whyNoTls));
+    if (hold !== null) return findings; // The other checks would reach customers' hosts.
     if (!parsed.pipeline.deliveries) {
       return [
         ...findings,

@@ -41,6 +41,7 @@ function findingOf({ code, message, fix }: Refused): Finding {
       "Set PYLOTA_KEY to a platform key of this service that has the permission platform:ops.",
     );
   }
+  if (code === "store_held") return failed("hold", message, fix);
   if (code !== "route_not_found") return failed("service", message, fix);
   return failed(
     "service",

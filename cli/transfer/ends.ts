@@ -8,10 +8,11 @@ import { digestOf } from "../../lib/store/transfer/page.ts";
 import { readPage } from "../../lib/store/transfer/read_page.ts";
 import type { Copied } from "../../lib/store/transfer/write_page.ts";
 import { VERSIONS } from "../../migrations/versions.ts";
-import { TRANSFER_PREFIX, TRANSFER_ROUTES } from "../../routes/transfer/rows.ts";
+import { TRANSFER_PREFIX } from "../../routes/transfer/route.ts";
+import { TRANSFER_ROUTES } from "../../routes/transfer/rows.ts";
 import type { ProcessHost } from "../../service/host.ts";
 import type { Line } from "../command.ts";
-import { mustBeNew, mustBeStopped, mustBeWhole, opened, type Place, schemaOf } from "./places.ts";
+import { holdStore, mustBeNew, mustBeStopped, mustBeWhole, opened, type Place, schemaOf } from "./places.ts";
 import { importFrom, pollUntil, type Source, stillActive, type TransferOptions } from "./run_transfer.ts";
 import { serviceClient } from "./service_client.ts";
 import { carrySecrets, secretChecksFor } from "./store_secrets.ts";
@@ -145,12 +146,14 @@ async function runningSource(client: TransferClient): Promise<Source> {
         async confirm() {
           if ((await statusIn(client, id)).active_instances > 0) throw stillActive(client); // it was suspended, and woke up
         },
+        retire: () => client.finishExport(),
+        release: async () => status.state === "running" && await client.thaw(),
       };
     },
   };
 }
 
-/** Nothing is written to it. */
+/** Nothing is written to it but its hold. */
 async function stoppedSource(place: Place, secrets: SecretChecks, inProcess = false): Promise<Source> {
   const status = await storeClient(place, secrets).status();
   const id = status.transfer_id ?? digestOf(place.can.file ? resolve(place.store) : place.shown);
@@ -162,6 +165,8 @@ async function stoppedSource(place: Place, secrets: SecretChecks, inProcess = fa
       schema: status.schema,
       read: (query) => readPage(place.kv, { ...query, inProcess }, place.guardedClock.now),
       confirm: () => mustBeStopped(place),
+      retire: (notice) => holdStore(place, "moved", notice),
+      release: () => Promise.resolve(),
     }),
   };
 }

@@ -1,4 +1,8 @@
 /** Stores that `pylota-webhooks` opens itself, and what they must be for a copy. */
+import { resolve } from "node:path";
+import { CONFLICT, retryOnConflict } from "../../lib/store/commit/change.ts";
+import { storeFault } from "../../lib/store/faults/store_fault.ts";
+import { withHold } from "../../lib/store/live/hold.ts";
 import { SECOND_MS } from "../../lib/limits.ts";
 import { realClock, realNow, realTimers } from "../../lib/runtime/ports.ts";
 import { pause } from "../../lib/runtime/waits.ts";
@@ -29,8 +33,9 @@ export async function opened<T>(
   host: ProcessHost,
   store: string,
   work: (place: Place) => Promise<T>,
+  options?: { mustExist: boolean },
 ): Promise<T> {
-  const place = await openStore(host, store);
+  const place = await openStore(host, store, options);
   try {
     return await work({ ...place, store, shown: driverIn(host.storage, store).show(store) });
   } finally {
@@ -60,7 +65,7 @@ export async function mustExist(storage: Storage, store: string, verb = "copy"):
 }
 
 /** An instance that was killed, or that lived when a backup was made, seems to live for some seconds. That is waited for. */
-export async function mustBeStopped({ kv, shown }: Place): Promise<void> {
+export async function mustBeStopped({ kv, shown }: Place, verb = "copy"): Promise<void> {
   const first = await liveHeartbeats(kv, realNow),
     known = new Set(first.map(({ versionstamp }) => versionstamp));
   const until = realClock() + Math.max(0, ...first.map(({ value }) => deadAfterOf(value)));
@@ -72,12 +77,38 @@ export async function mustBeStopped({ kv, shown }: Place): Promise<void> {
     if (signs.some(({ versionstamp }) => !known.has(versionstamp))) {
       throw new Refused(
         "in_use",
-        `Cannot copy: a service runs on ${shown}.`,
+        `Cannot ${verb}: a service runs on ${shown}.`,
         "Stop every instance, and run this again.",
       );
     }
     await pause(LOOK_MS, realTimers);
   }
+}
+
+/**
+ * Keeps a service from sending from a stopped store whose place another one takes (S2). A store that cannot be written
+ * cannot serve either, until somebody repairs it, so that is only reported.
+ */
+export async function holdStore(
+  { kv, shown, guardedClock }: Place,
+  reason: "moved" | "replaced",
+  notice: (text: string) => void,
+): Promise<void> {
+  try {
+    await retryOnConflict(async () => {
+      const entry = await kv.get(storeKeys.schema()), row = withHold(entry.value!, { reason, as_of: guardedClock.now() });
+      if (!(await kv.atomic().check(entry).set(storeKeys.schema(), row).commit()).ok) return CONFLICT;
+    });
+  } catch (error) {
+    if (storeFault(error) === null) throw error;
+    notice(`${shown} cannot be written, so it is not held. Start no service on it.`);
+  }
+}
+
+/** The same for all names of a file or a database, as far as a name tells. */
+export function shownStore({ storage }: ProcessHost, store: string): string {
+  const { can, show } = driverIn(storage, store);
+  return can.file ? resolve(store) : show(store);
 }
 
 export const schemaOf = async (kv: Kv): Promise<SchemaRow | null> => (await kv.get(storeKeys.schema())).value;

@@ -8,6 +8,7 @@ import { ApiError } from "../../lib/errors.ts";
 import { MINUTE_MS } from "../../lib/limits.ts";
 import { realClock, realTimers } from "../../lib/runtime/ports.ts";
 import { pause } from "../../lib/runtime/waits.ts";
+import { withHold } from "../../lib/store/live/hold.ts";
 import type { StoreSchema } from "../../lib/store/rows/store.ts";
 import { comparePages, CopyDiffersError } from "../../lib/store/transfer/compare_pages.ts";
 import type { Page } from "../../lib/store/transfer/page.ts";
@@ -36,10 +37,16 @@ export interface HeldSource {
   read(query: PageQuery): Promise<Page>;
   /** @throws when it has not stood still */
   confirm(): Promise<void>;
+  /** The copy takes its place, so it starts held from now on. */
+  retire(notice: (text: string) => void): Promise<unknown>;
+  /** After a backup: it goes on as before. */
+  release(): Promise<unknown>;
 }
 
 export interface TransferOptions {
   replace: boolean;
+  /** The source stays the live store, and the copy starts held. */
+  isBackup: boolean;
   progress(what: "copied" | "compared", rows: number): void;
   notice(text: string): void;
 }
@@ -59,7 +66,7 @@ export async function runTransfer(
   requireImportable(found, request);
   try {
     const held = await source.hold();
-    return await importFrom(held, target, { ...request, source: held.id, schema: held.schema }, options);
+    return await importFrom(held, target, { ...request, source: held.id }, options);
   } catch (error) {
     if (!(error instanceof Refused || error instanceof ApiError)) throw error;
     const thaw = source.frozenAs === null
@@ -76,7 +83,8 @@ export async function importFrom(
   request: ImportRequest,
   options: TransferOptions,
 ): Promise<Copied> {
-  const prepared = await prepare(target, request), id = prepared.transfer_id!;
+  const schema = options.isBackup ? withHold(source.schema, { reason: "backup" }) : source.schema;
+  const prepared = await prepare(target, { ...request, schema }), id = prepared.transfer_id!;
   const { phase, cursor, rows } = prepared.import!, isResumed = phase === "written" || cursor !== null;
   if (isResumed) options.notice(`Resuming after ${rows} rows.`);
   if (phase === "writing") {
@@ -102,7 +110,11 @@ export async function importFrom(
     return await importFrom(source, target, { ...request, restart: id }, options);
   }
   await source.confirm();
-  return copiedOf(await target.finishImport(id));
+  // The source comes first, so that an interruption never leaves two live stores.
+  if (!options.isBackup) await source.retire(options.notice);
+  const finished = await target.finishImport(id);
+  if (options.isBackup) await source.release();
+  return copiedOf(finished);
 }
 
 /** Resolves when the target takes pages, or has them all. */

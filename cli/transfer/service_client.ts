@@ -9,10 +9,10 @@ import { realClock, realTimers } from "../../lib/runtime/ports.ts";
 import { pause } from "../../lib/runtime/waits.ts";
 import { transferKey } from "../../lib/settings/config_vars.ts";
 import { checksumOf, page } from "../../lib/store/transfer/page.ts";
-import { TRANSFER_PREFIX } from "../../routes/transfer/rows.ts";
+import { TRANSFER_PREFIX } from "../../routes/transfer/route.ts";
 import { refusal, whyFetchFailed } from "../api.ts";
 import { CommandLineError, Refused } from "../command.ts";
-import { TransferClient } from "./transfer_client.ts";
+import { TransferClient, type Transport } from "./transfer_client.ts";
 
 const SCHEME = /^api\+/i;
 const RESPONSE_MS = 50 * SECOND_MS;
@@ -43,12 +43,22 @@ export function serviceClient(
   env: Readonly<Record<string, string>>,
   notice: (text: string) => void,
 ): TransferClient {
-  const base = url.href.replace(/\/$/, ""), key = keyIn(env, base);
+  const base = url.href.replace(/\/$/, "");
+  return new TransferClient(`api+${base}`, retryingTransport({ base, key: keyIn(env, base), send: fetch }, notice));
+}
+
+interface Service {
+  base: string;
+  key: string;
+  send(request: Request): Promise<Response>;
+}
+
+export function retryingTransport(service: Service, notice: (text: string) => void = () => {}): Transport {
   let hasResponded = false;
-  return new TransferClient(`api+${base}`, async (path, body) => {
+  return async (path, body) => {
     const until = realClock() + RETRY_FOR_MS;
     for (let delay = FIRST_RETRY_MS, damaged = 0;; delay = Math.min(2 * delay, MAX_RETRY_MS)) {
-      const outcome = await send(base, key, path, body);
+      const outcome = await call(service, path, body);
       hasResponded ||= outcome.kind === "ok" || outcome.error.code === "unavailable";
       if (outcome.kind === "ok") return outcome.value;
       const isFinal = outcome.kind === "refused" || outcome.kind === "damaged" && ++damaged === MAX_DAMAGED;
@@ -59,7 +69,7 @@ export function serviceClient(
       }
       await pause(delay, realTimers);
     }
-  });
+  };
 }
 
 function keyIn({ PM_TRANSFER_KEY: key }: Readonly<Record<string, string>>, base: string): string {
@@ -72,16 +82,16 @@ function keyIn({ PM_TRANSFER_KEY: key }: Readonly<Record<string, string>>, base:
   );
 }
 
-async function send(base: string, key: string, path: string, body: unknown): Promise<Outcome> {
+async function call({ base, key, send }: Service, path: string, body: unknown): Promise<Outcome> {
   let response: Response, text: string;
   try {
-    response = await fetch(base + TRANSFER_PREFIX + path, {
+    response = await send(new Request(base + TRANSFER_PREFIX + path, {
       method: body === undefined ? "GET" : "POST",
       headers: { authorization: `Bearer ${key}`, "content-type": "application/json" },
       body: body === undefined ? null : JSON.stringify(body),
       signal: AbortSignal.timeout(RESPONSE_MS),
       redirect: "error", // the key must reach nobody but the service
-    });
+    }));
     text = await response.text();
   } catch (error) {
     const message = `Cannot reach ${base}: ${whyFetchFailed(error)}.`;
@@ -104,7 +114,7 @@ async function send(base: string, key: string, path: string, body: unknown): Pro
 function parseResponse(path: string, text: string): unknown {
   try {
     const value: unknown = JSON.parse(text);
-    if (path === "/import/pages") return value;
+    if (path === "/import/pages" || path.startsWith("/promotion/")) return value;
     if (path !== "/export") return transferStatus.parse(value);
     const parsed = page.parse(value);
     return checksumOf(parsed) === parsed.checksum ? parsed : null;

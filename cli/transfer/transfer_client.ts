@@ -27,6 +27,10 @@ export class TransferClient {
     return this.transport("/export", request) as Promise<Page>;
   }
 
+  finishExport(): Promise<TransferStatus> {
+    return this.#step("/export/finish", {});
+  }
+
   prepareImport(request: ImportRequest): Promise<TransferStatus> {
     return this.#step("/import", request);
   }

@@ -145,6 +145,11 @@ export const METRICS = {
       "refused (a missing privilege, a used-up quota or a wrong KV token) and broken (damaged, or without its tables).",
     labels: ["cause"],
   },
+  store_held: {
+    kind: "gauge",
+    help: "1 while the store is held, because it was restored or copied and nobody has promoted it, else 0.",
+    labels: [],
+  },
   store_connections_missing: {
     kind: "gauge",
     help: "Connections that this instance lacks because the store's database allows no more.",

@@ -13,7 +13,7 @@ import { PROXY_NAMES } from "./known_variables.ts";
 import { faultsBetween } from "./config_rules.ts";
 import { SUCCESSES_LOGGED } from "./descriptions/service.ts";
 import type { Egress } from "./egress.ts";
-import { localSecrets } from "./local_secrets.ts";
+import { localSecrets, namesGeneratedSecrets } from "./local_secrets.ts";
 import { type Logins, withLogins } from "./logins.ts";
 import { oidcFaults, oidcOf, type OidcSettings } from "./oidc.ts";
 import { pipelineOf } from "./pipeline.ts";
@@ -88,6 +88,8 @@ export interface Settings {
   readonly svixApi: boolean;
   /** Verifies the HS256 tokens of `/api/v1`. */
   readonly svixJwtSecret: Secret | null;
+  /** A `NAME_FILE` names a file of generated secrets, which may be their only copy. */
+  readonly readsGeneratedSecrets?: true;
   /** `PM_REPLACE_SECRETS`: the code of a refused start, which allows secrets that are not the store's. */
   readonly replaceSecrets?: string | undefined;
   readonly doorbell: "auto" | "off";
@@ -156,6 +158,7 @@ export function parseSettings(given: Readonly<Record<string, string>>, hosting: 
   const settings = settingsOf(parsed.data, defaults, {
     store,
     egress,
+    ...namesGeneratedSecrets(clean, hosting.storage.files) && { readsGeneratedSecrets: true },
     warnings: [...names.warnings, ...ofStore.warnings],
   });
   return withLogins(settings, clean, hosting.storage);
@@ -171,7 +174,7 @@ export function readSettings(env: Readonly<Record<string, string>>, hosting: Hos
 function settingsOf(
   v: Variables,
   defaults: ReturnType<Hosting["defaults"]>,
-  checked: Pick<Settings, "store" | "egress" | "warnings">,
+  checked: Pick<Settings, "store" | "egress" | "warnings" | "readsGeneratedSecrets">,
 ): ParsedConfig {
   const env = v.PM_ENV ?? "local";
   return Object.freeze({
@@ -243,6 +246,10 @@ function allGiven(parsed: ParsedConfig): parsed is Config {
   const { masterKey, keyPepper, hashKey } = parsed.secrets;
   return masterKey !== null && keyPepper !== null && hashKey !== null;
 }
+
+/** In production a store that is missing is far more often a wrong `PM_STORE` than a first start. */
+export const mayCreateStore = ({ env, secrets }: ParsedConfig): boolean =>
+  env !== "production" || secrets.firstKey !== null;
 
 /** Whether secrets live in the very store whose values they seal. */
 export function secretsInStore(parsed: ParsedConfig, storage: Storage): boolean {

@@ -1,7 +1,7 @@
 /**
  * Secrets of a development or test store. They are made at the first start and kept where every process of the
  * store finds them, so that the next start can open what this one sealed: beside a KV file, and in any other
- * store itself. In production they must come from the environment.
+ * store itself. In production they must come from the environment, and the first start there removes these.
  */
 import { Buffer } from "node:buffer";
 import { isDeepStrictEqual } from "node:util";
@@ -13,6 +13,7 @@ import type { Kv } from "../store/kv.ts";
 import { type LocalSecretsRow, localSecretsRow, storeKeys } from "../store/rows/store.ts";
 import type { Random } from "../runtime/ports.ts";
 import { parseSecretsFile } from "./secrets_file.ts";
+import { MAX_FILE_BYTES } from "./setting_files.ts";
 
 export interface LocalSecrets {
   masterKey: Secret;
@@ -36,6 +37,16 @@ export class LocalSecretsError extends OperatorError {
 
 /** Where the secrets of a KV file are kept. */
 export const secretsPath = (store: string): string => `${store}.secrets.json`;
+
+/** Where `dev` keeps its key and its receiver's secret. */
+export const devStatePath = (store: string): string => `${store}.dev.json`;
+
+/** Whether the settings take a secret from a file of generated ones, by whatever path. */
+export const namesGeneratedSecrets = (env: Readonly<Record<string, string | undefined>>, files: Files | null): boolean =>
+  Object.keys(localSecretsRow.shape).some((name) => {
+    const path = env[`${name}_FILE`];
+    return !!path && !!files?.isFile(path) && parseSecretsFile(new TextDecoder().decode(files.readStart(path, MAX_FILE_BYTES))) !== null;
+  });
 
 /**
  * The secrets of the store at `store`, which is open as `kv`. A new store gets new ones. Processes that start

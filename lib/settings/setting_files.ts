@@ -37,7 +37,7 @@ export const FILE_SETTINGS: readonly (keyof Variables)[] = [
 
 export const fileVariableOf = (name: string): string => `${name}_FILE`;
 
-const MAX_FILE_BYTES = 65_536;
+export const MAX_FILE_BYTES = 65_536;
 const READ_FAULTS: Readonly<Record<string, string>> = {
   ENOENT: "does not exist",
   ENOTDIR: "does not exist",

@@ -23,6 +23,7 @@ import { controlKeys, type RequestRow } from "./rows/control.ts";
 import type { TokenRow } from "./rows/endpoint_auth.ts";
 import type { PayloadErasureRow } from "./rows/erasures.ts";
 import type { NotificationRow } from "./rows/mail.ts";
+import { HOLE_KEPT_MS } from "./rows/order.ts";
 import { RECEIPTS_KEPT_MS } from "./rows/outboxes.ts";
 import { recoveryKeys, type RecoveryRow } from "./rows/recoveries.ts";
 import type { DuplicatesRow } from "./rows/duplicates.ts";
@@ -99,6 +100,7 @@ const ENDS: Record<string, (row: Row, now: number) => number> = {
   source_refusing: ({ value }) => (value as TroubledSource).written_at + SOURCE_ACTIVITY_KEPT_MS,
   payload_erasure: ({ value }, now) =>
     ((value as PayloadErasureRow).completed_at ?? now) + PAYLOAD_ERASURE_KEPT_MS,
+  sequence_hole: (_, now) => now + HOLE_KEPT_MS,
   loss: ({ key }) => ulidTime(key[1] as string) + LOSSES_KEPT_MS,
   outbox_receipts: (_, now) => now + RECEIPTS_KEPT_MS,
   ev_deleted: (_, now) => now + VISIBILITY_MS,

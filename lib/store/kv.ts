@@ -5,6 +5,7 @@
 import { invariant } from "../errors.ts";
 import { MAX_ENDPOINTS_PER_SCOPE_OWNER, MAX_ENDPOINTS_PER_TENANT, MAX_ENVELOPE_BYTES } from "../limits.ts";
 import type { Bound, Key, KvKey, Prefix } from "./key.ts";
+import type { DatabaseIdentity } from "./rows/store.ts";
 
 /** Deno KV's measured limits, kept below the edge. The driver of a remote store needs one more mutation for itself. */
 export const MAX_MUTATIONS_PER_COMMIT = 999;
@@ -73,6 +74,12 @@ export interface KvListOptions {
   batchSize?: number;
 }
 
+export interface Server {
+  identity: DatabaseIdentity;
+  /** Unix ms. */
+  startedAt: number;
+}
+
 export interface Kv {
   get<T = unknown>(key: Key<T>): Promise<KvEntryMaybe<T>>;
   /** One snapshot of at most `MAX_GET_MANY_KEYS` rows, in the order of the keys. */
@@ -90,9 +97,14 @@ export interface Kv {
   reserving?(): Promise<void> | null;
   /**
    * Only where a failover can lose the store's last commits. The listener is called when that may have happened to a
-   * commit of this process, and drops what it has cached.
+   * commit of this process, and drops what it has cached. With `isLoss` it is certain.
    */
-  onFailover?(listener: () => void): void;
+  onFailover?(listener: (isLoss: boolean) => void): void;
+  /**
+   * Only where the store can tell its database from a copy. It returns one object until the identity changes. The schema
+   * row then gets a new versionstamp before any other call is made.
+   */
+  server?(): Server;
   /**
    * Removes the earlier values of these keys, and of those right after them, from the store's free space and log.
    * It changes no row. Absent where the store has no means for it.

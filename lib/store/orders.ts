@@ -5,8 +5,8 @@
  *   ["orders", "ten_1"]             { whk_1: 1 }                  the ordered endpoints of a scope, each with its order
  *   ["line", "whk_1", 1, "3q2…"]    { from: 8, seen: 7, turn: 0 }  a new line: the owner's events from 8 on are in order
  *
- * A line begins in a commit that writes the owner's counter. Sequences have no holes. So whoever fans out n + 1 knows from the line that n
- * exists, though another instance has appended it (Q1).
+ * A line begins in a commit that writes the owner's counter. Sequences have no holes, except those that a row records. So whoever
+ * fans out n + 1 knows from the line that n exists, though another instance has appended it (Q1).
  */
 import { hash } from "node:crypto";
 import type { EndpointId } from "../ids.ts";

@@ -19,6 +19,8 @@ export interface Files {
   readPrivate(path: string): Promise<string | null>;
   /** Creates a file, and its folder. No reader sees half of it. False: one is there, and stays. */
   createPrivate(path: string, text: string, random: Pick<Random, "bytes">): Promise<boolean>;
+  /** A file that is missing is no error. */
+  remove(path: string): Promise<void>;
   /** How to ask for the room on the disk of a store's file; or why that cannot be asked, as a code for the log. */
   disk(path: string): { room(): Promise<DiskRoom> } | { unknown: string };
 }

@@ -11,6 +11,7 @@ import { askedOnce, inTime } from "../../lib/runtime/waits.ts";
 import { NETWORK_RECHECK_WAIT_MS, type NetworkFault } from "../../lib/http/own_network.ts";
 import { TLS_FAILS_NOTE } from "../../lib/http/own_tls.ts";
 import { describeShortage } from "../../lib/store/faults/outage.ts";
+import { describeHold, HOLD_FIX } from "../../lib/store/live/hold.ts";
 import type { DeadLetter } from "../../lib/store/rows/jobs.ts";
 import { each, page, type PageDeps } from "../server/cursor.ts";
 import { instantShown, iso, listOf, listQuery } from "../server/schemas.ts";
@@ -93,10 +94,10 @@ function metricsRoute(open: boolean): Route<GaugeDeps> {
       : measured(services);
   return open
     ? route({ ...shared, permission: "public", scope: "any", handler })
-    : route({ ...shared, permission: "platform:read", scope: "platform", outlastsStore: true, handler });
+    : route({ ...shared, permission: "platform:read", scope: "platform", outlastsStore: true, whileHeld: true, handler });
 }
 
-type Needs = GaugeDeps & PageDeps & Uses<"ids" | "timers" | "guard" | "ready" | "deliveries">;
+type Needs = GaugeDeps & PageDeps & Uses<"ids" | "timers" | "guard" | "ready" | "deliveries" | "hold">;
 
 export function platformRoutes(config: RouteConfig): Route<Needs>[] {
   return [
@@ -123,7 +124,8 @@ export function platformRoutes(config: RouteConfig): Route<Needs>[] {
         if (services.guard.tlsFailing()) faults.push(TLS_FAILS_NOTE);
         const missing = services.storeHealth?.missingConnections() ?? 0;
         if (missing > 0) faults.push(describeShortage(missing));
-        const stuck = services.background.stuck();
+        const stuck = services.background.stuck(), hold = services.hold();
+        if (hold !== null) faults.unshift(`${describeHold(hold)} ${HOLD_FIX}`);
         faults.push(
           ...stuck.map((task) => `The background task ${describeStuck(task)}. Run: pylota-webhooks doctor.`),
         );

@@ -37,6 +37,8 @@ import { incidentsFor, recentNowOf } from "../../actors/incidents/incidents.ts";
 import { noticeLook } from "./pages/portal/notices.tsx";
 import type { Place } from "./reach.ts";
 import { consoleRows, openRows } from "./rows.ts";
+import type { Hold } from "../../lib/store/live/hold.ts";
+import { heldPage } from "./pages/held.tsx";
 import { Cookies } from "./session/cookies.ts";
 import { type Mount, mounted, mountedHtml, mountOfPath } from "./session/mounts.ts";
 import { identify } from "./session/identify.ts";
@@ -109,6 +111,8 @@ class ConsoleRequest {
     try {
       const method = this.c.req.method === "HEAD" ? "GET" : this.c.req.method;
       const open = find(OPEN, this.url.pathname, method);
+      const hold = this.services.hold();
+      if (hold !== null && !open?.row.path.startsWith("/console/assets/")) return await this.#held(hold);
       const work = async () =>
         await this.#render(open === null ? await this.#signedIn(method) : await this.#open(open.row));
       if (open !== null && method === "GET" && !open.row.reads) return await work();
@@ -259,6 +263,17 @@ class ConsoleRequest {
     );
   }
 
+  /** Without a visitor, only the URL tells that this is a customer. */
+  get #isPortal(): boolean {
+    return this.mount.cookie !== "session" || this.url.pathname === "/console/portal";
+  }
+
+  /** Nobody is let in, because a key or a session may have been revoked since the copy was made. */
+  async #held(hold: Hold): Promise<Response> {
+    this.code = "store_held";
+    return await this.#render(heldPage(hold, this.#isPortal ? noticeLook(this.url) : undefined));
+  }
+
   async #refuse(thrown: unknown): Promise<Response> {
     const error = thrown instanceof ApiError ? thrown : storeFault(thrown) === null ? null : unavailable();
     this.code = error?.code ?? "internal_error";
@@ -271,9 +286,8 @@ class ConsoleRequest {
     // The frame of a page reads from the store.
     const framed = this.visitor !== null && this.code !== "unavailable" && this.code !== "rate_limited";
     const title = TITLES[status] ?? "Request failed";
-    // While the store is away, only the URL tells that this is a customer, whose frame must not stay blank.
-    const isPortal = this.mount.cookie !== "session" || this.url.pathname === "/console/portal";
-    const look = this.visitor?.look ?? (isPortal ? noticeLook(this.url) : undefined);
+    // A customer's frame must not stay blank while the store is away.
+    const look = this.visitor?.look ?? (this.#isPortal ? noticeLook(this.url) : undefined);
     const body = <ErrorBody error={error} requestId={this.requestId} visitor={this.visitor} look={look} />;
     const heading = <h1>{title}</h1>;
     try {

@@ -48,6 +48,7 @@ export const messageRoutes: Route<PageDeps & Uses<"kv" | "owners" | "sideWork">>
     ...ofIdentity,
     method: "POST",
     path: "/v1/identities/{identity_id}/messages",
+    whileHeld: true,
     permission: "events:write",
     summary: "Receive a mail, raw or parsed, or register one to be sent. " +
       "Sends message.received or message.quarantined, or message.suppressed.",
@@ -156,6 +157,7 @@ export const messageRoutes: Route<PageDeps & Uses<"kv" | "owners" | "sideWork">>
     ...ofMessage,
     method: "POST",
     path: "/v1/identities/{identity_id}/messages/{message_id}/outcomes",
+    whileHeld: true,
     permission: "events:write",
     summary:
       "Record the outcome of an outbound message. Sends the outcome's event, and suppression.created " +

@@ -8,7 +8,7 @@
  *
  * For each request the server checks, in this order:
  * 1. the route (404, 405)
- * 2. the key (401)
+ * 2. the key (401), and the store's hold (423)
  * 3. the rate (429). What makes events is limited by them (`limits/admission.ts`), all else by requests
  * 4. the permission (403)
  * 5. path and query (400)
@@ -189,6 +189,8 @@ export interface RouteInput<
   feature?: PortalFeature;
   /** The route also works while the store is away (`outage_keys.ts`). Its handler must not wait for the store. */
   outlastsStore?: boolean;
+  /** Whether a key may call the route on a held store, where it may have been revoked. Default: if it sends events. */
+  whileHeld?: boolean;
   scope: S;
   /** One line for the OpenAPI document. */
   summary: string;
@@ -266,6 +268,7 @@ export interface Route<_Needs = unknown> extends Readonly<DialectOptions<any, an
   readonly permission: Permission | "public";
   readonly feature?: PortalFeature | undefined;
   readonly outlastsStore?: boolean | undefined;
+  readonly whileHeld?: boolean | undefined;
   readonly scope: ScopeRule;
   readonly summary: string;
   readonly tag: string;
@@ -326,6 +329,7 @@ export function route<
     permission: input.permission,
     feature: input.feature,
     outlastsStore: input.outlastsStore,
+    whileHeld: input.whileHeld,
     scope: input.scope,
     summary: input.summary,
     tag: input.tag ?? input.path.replace(/^\/v1\//, "/").split("/")[1] ?? "platform",

@@ -24,6 +24,7 @@ import { scopeDenied } from "../server/scope.ts";
 import { idOf, type Route, route, type Uses } from "../server/table.ts";
 import { affectedEvents, positionOf } from "../../actors/incidents/ranking.ts";
 import { FAULTS, serviceStateOf } from "../../actors/incidents/faults.ts";
+import { describeHold, HOLD_FIX } from "../../lib/store/live/hold.ts";
 import { listSorted } from "../../lib/store/listing.ts";
 import { page, type PageDeps } from "../server/cursor.ts";
 import { changesBefore, type IncidentChange } from "../../actors/incidents/changes/of_incidents.ts";
@@ -83,7 +84,14 @@ const statusShown = z.object({
       "`incident`: the service has a fault or is not `delivering`, or the outages are `widespread`. " +
       "Single receivers that are down do not count. `unknown`: the key may not see a fault.",
   }),
-  delivering: z.boolean().meta({ description: "False: this instance runs with `--no-deliveries`." }),
+  delivering: z.boolean().meta({
+    description: "False: the store is held, or this instance runs with `--no-deliveries`.",
+  }),
+  hold: z.object({
+    reason: z.string().meta({ description: "Such as `backup`, `other_database` or `other_environment`." }),
+    message: z.string(),
+    fix: z.string(),
+  }).optional().meta({ description: "Present while the store is held, because it may not be the live one." }),
   incidents: z.array(incidentShown).meta({
     description: "One page. Faults of the service come first, then those of the sender, " +
       "then those of receivers, each with the newest first.",
@@ -181,10 +189,11 @@ function totalsOf({ surveyed }: Now, incidents: readonly Incident[]): StatusRepo
   return totals;
 }
 
-export const statusRoute: Route<IncidentDeps & PageDeps & Uses<"isDelivering">> = route({
+export const statusRoute: Route<IncidentDeps & PageDeps & Uses<"isDelivering" | "hold">> = route({
   method: "GET",
   path: "/v1/status",
   permission: "webhooks:read",
+  whileHeld: true,
   scope: { by: "caller" },
   summary: "Read the current incidents and the backlog of all endpoints that the key can access.",
   tag: "webhooks",
@@ -195,7 +204,8 @@ export const statusRoute: Route<IncidentDeps & PageDeps & Uses<"isDelivering">> 
     const { query, key, services } = ctx;
     if (key.level === "identity") throw scopeDenied("the status needs a tenant-level API key or a wider one");
     const now = await nowOf(services, await namedScope(services, key, query));
-    const incidents = incidentsFor(key, now), delivering = services.isDelivering;
+    const incidents = incidentsFor(key, now), hold = services.hold();
+    const delivering = services.isDelivering && hold === null;
     const tenants = new Map([
       ...await readTenantsOf(services.kv, incidents.flatMap(({ lost }) => lost?.named ?? [])),
       ...now.found.map(({ row, tenant }) => [row.tenant_id, tenant] as const),
@@ -214,6 +224,7 @@ export const statusRoute: Route<IncidentDeps & PageDeps & Uses<"isDelivering">> 
       state: needsAction ? "incident" : isClear ? "ok" : "warning",
       service_state: serviceStateOf(now, incidents, delivering),
       delivering,
+      ...hold && { hold: { reason: hold.reason, message: describeHold(hold), fix: HOLD_FIX } },
       incidents: shown.map((incident, i) => showIncident(incident, tenants, services.now(), changes[i])),
       next_cursor,
       totals,

@@ -1,10 +1,10 @@
 /**
- * The routes of a store transfer, which the `pylota-webhooks store` commands call. They are a table of their own:
+ * The routes of a store's transfer and promotion, which the `pylota-webhooks store` commands call. They are a table of their own:
  * they are served while the rest of the API is not, and no API key reaches them.
  * Each call may be repeated. The routes are in neither the OpenAPI document nor the client libraries.
  */
 import * as z from "zod";
-import { exportPage, exportRequest, freeze, thaw, transferId } from "../../actors/transfer/export.ts";
+import { exportPage, exportRequest, finishExport, freeze, thaw, transferId } from "../../actors/transfer/export.ts";
 import {
   discardImport,
   finishImport,
@@ -14,26 +14,8 @@ import {
 } from "../../actors/transfer/import.ts";
 import { statusOf, type TransferDeps } from "../../actors/transfer/status.ts";
 import { page } from "../../lib/store/transfer/page.ts";
-
-export const TRANSFER_PREFIX = "/v1/store";
-
-export interface TransferRoute {
-  method: "GET" | "POST";
-  path: string;
-  body: z.ZodType;
-  /** @returns the response's JSON */
-  handler(d: TransferDeps, body: unknown): Promise<unknown>;
-}
-
-const NO_FIELDS = z.strictObject({});
-
-function post<B extends z.ZodType>(
-  path: string,
-  body: B,
-  handler: (d: TransferDeps, body: z.output<B>) => Promise<unknown>,
-): TransferRoute {
-  return { method: "POST", path: TRANSFER_PREFIX + path, body, handler };
-}
+import { PROMOTION_ROUTES } from "./promotion.ts";
+import { NO_FIELDS, post, TRANSFER_PREFIX, type TransferRoute } from "./route.ts";
 
 /** Responds with the status after the step. */
 const step = <B>(take: (d: TransferDeps, body: B) => Promise<void>) => async (d: TransferDeps, body: B) => {
@@ -45,6 +27,7 @@ export const TRANSFER_ROUTES: readonly TransferRoute[] = [
   { method: "GET", path: TRANSFER_PREFIX, body: NO_FIELDS, handler: statusOf },
   post("/freeze", NO_FIELDS, step(freeze)),
   post("/export", exportRequest, exportPage),
+  post("/export/finish", NO_FIELDS, step(finishExport)),
   post("/thaw", NO_FIELDS, step(thaw)),
   post("/import", importRequest, step(prepareImport)),
   post("/import/pages", z.strictObject({ transfer_id: transferId, page }), async (d, body) => {
@@ -57,4 +40,5 @@ export const TRANSFER_ROUTES: readonly TransferRoute[] = [
     step((d, body) => finishImport(d, body.transfer_id)),
   ),
   post("/import/discard", NO_FIELDS, step(discardImport)),
+  ...PROMOTION_ROUTES,
 ];

@@ -4,7 +4,6 @@
  * store's keys are replaced.
  */
 import { hash, timingSafeEqual } from "node:crypto";
-import type { TransferDeps } from "../../actors/transfer/status.ts";
 import type { RateLimiter } from "../../actors/ingest/rate_limiter.ts";
 import { ApiError, invalidRequest, notFound } from "../../lib/errors.ts";
 import type { Ids } from "../../lib/ids.ts";
@@ -19,7 +18,8 @@ import { bearerOf, unknownCaller } from "../server/auth.ts";
 import { readBody } from "../server/body.ts";
 import { errorAnswer, faultOf, methodNotAllowed } from "../server/errors.ts";
 import { JSON_HEADERS } from "../server/stages/render.ts";
-import { TRANSFER_PREFIX, TRANSFER_ROUTES, type TransferRoute } from "./rows.ts";
+import { type StoreDeps, TRANSFER_PREFIX, type TransferRoute } from "./route.ts";
+import { TRANSFER_ROUTES } from "./rows.ts";
 
 export const TRANSFER_PERMISSION = "store:transfer";
 
@@ -31,7 +31,7 @@ export interface TransferServices {
   timers: Timers;
   log: Pick<Log, "info" | "error">;
   /** Runs a step on the open store. Resolves when this instance has followed the state that the step left. */
-  withStore<T>(step: (d: TransferDeps) => Promise<T>): Promise<T>;
+  withStore<T>(step: (d: StoreDeps) => Promise<T>): Promise<T>;
 }
 
 /** Every request passes here, so its URL is parsed only if it may be one. */

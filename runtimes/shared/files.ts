@@ -105,5 +105,6 @@ export const files: Files = {
       await rm(draft, { force: true });
     }
   },
+  remove: (path) => rm(path, { force: true }),
   disk: (path) => ({ room: () => diskRoom(path) }),
 };

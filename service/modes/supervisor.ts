@@ -2,13 +2,12 @@
  * The service as its host sees it. It keeps the mode that the store's state calls for, and serves the routes of a
  * transfer in every mode.
  *
- * - steady: a mode runs. It is outdated when the store is frozen or thawed, or an import begins or ends.
+ * - steady: a mode runs. It is outdated when the store is frozen or thawed, or an import or a hold begins or ends.
  * - switching: that mode stops gracefully, and the next one starts, with retries. Requests get 503.
  * - stopped: no further mode starts.
  */
 import { WrongSecretsError } from "../../actors/accounts/secrets/refusal.ts";
 import { secretChecksOf } from "../../actors/accounts/secrets/secret_checks.ts";
-import type { TransferDeps } from "../../actors/transfer/status.ts";
 import { makeRateLimiter } from "../../actors/ingest/rate_limiter.ts";
 import { ApiError, type OperatorError } from "../../lib/errors.ts";
 import { SECOND_MS, STOP_EXTENSION_MS } from "../../lib/limits.ts";
@@ -23,6 +22,8 @@ import { jobKeys } from "../../lib/store/rows/jobs.ts";
 import { SchemaTooNewError, StoreInTransferError } from "../../lib/store/versions/schema.ts";
 import { VERSIONS } from "../../migrations/versions.ts";
 import { faultOf } from "../../routes/server/errors.ts";
+import type { StoreDeps } from "../../routes/transfer/route.ts";
+import { environmentOf } from "../../lib/store/live/recognise.ts";
 import { isTransferRequest, serveTransfer, type TransferServices } from "../../routes/transfer/serve.ts";
 import type { Host } from "../host.ts";
 import { waitingHandlers } from "../waiting_responses.ts";
@@ -172,7 +173,7 @@ export class Supervisor implements Service {
     }
   }
 
-  async #withStore<T>(step: (d: TransferDeps) => Promise<T>): Promise<T> {
+  async #withStore<T>(step: (d: StoreDeps) => Promise<T>): Promise<T> {
     const mode = this.#mode;
     if (mode === null) {
       const { message, fix } = TRANSFER_CAUSES.switching;
@@ -189,13 +190,18 @@ export class Supervisor implements Service {
       );
     }
     const secrets = secretChecksOf(config.secrets);
-    const deps: TransferDeps = {
+    const deps: StoreDeps = {
       kv,
       now,
       ids: realIds(now),
       secrets,
       knownVersion: VERSIONS.length,
       direct: false,
+      promotion: mode.pipeline === null ? undefined : {
+        ...mode.pipeline.services,
+        hashKey: config.secrets.hashKey.bytes,
+        environment: environmentOf(config),
+      },
     };
     try {
       return await this.#server.track(step(deps).finally(() => mode.refresh()));

@@ -77,7 +77,7 @@ export async function createKey(d: KeyDeps, spec: KeySpec, by: KeyRow | null): P
  * @throws ApiError 403 when the key may do more than the caller, 404
  */
 export async function revokeKey(
-  d: KeyDeps,
+  d: AuditedDeps,
   id: Id<"key">,
   by: KeyRow | null,
 ): Promise<{ row: KeyRow; lookup: string }> {
@@ -217,16 +217,17 @@ function stored(
     created_by: actorOf(by),
     created_at: d.now(),
   };
-  const writes: Write[] = [
-    setRow(controlKeys.apiKey(lookup), row),
-    setRow(controlKeys.apiKeyById(row.id), lookup),
-    setRow(controlKeys.apiKeyOfScope(scopeName(scopeOfEndpoint(row)), row.id), lookup),
-  ];
-  return { row, writes };
+  return { row, writes: keyWrites(lookup, row) };
 }
 
+export const keyWrites = (lookup: string, row: KeyRow): Write[] => [
+  setRow(controlKeys.apiKey(lookup), row),
+  setRow(controlKeys.apiKeyById(row.id), lookup),
+  setRow(controlKeys.apiKeyOfScope(scopeName(scopeOfEndpoint(row)), row.id), lookup),
+];
+
 function auditOf(
-  d: KeyDeps,
+  d: AuditedDeps,
   action: string,
   row: KeyRow,
   by: AuditEntry["by"],

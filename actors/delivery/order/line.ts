@@ -21,9 +21,10 @@ import { type Check, type Kv, setRow, type Write } from "../../../lib/store/kv.t
 import type { DeliverItem, InLine } from "../../../lib/store/rows/jobs.ts";
 import { type LineRef, type LineRow, orderKeys, type PlaceRow } from "../../../lib/store/rows/order.ts";
 import type { OwnerRef } from "../../../lib/store/rows/owners.ts";
+import { MIN_JUMP } from "../../../lib/store/live/sequence_floor.ts";
 import { ownerName } from "../../../lib/store/orders.ts";
 import type { LineRead } from "../model/delivery.ts";
-import { firstUnseen, seenUpTo, withSeen } from "./seen.ts";
+import { firstUnseen, seenUpTo, withoutHole, withSeen } from "./seen.ts";
 
 /** What an edit comes to. */
 export interface Edited {
@@ -112,6 +113,7 @@ export class LineEdit {
   }
 
   async end(): Promise<Edited> {
+    if (this.row.gaps !== undefined) await this.#skipHoles();
     const { head: before, last: lastBefore = 0, ...rest } = this.row;
     let head = before === undefined ? null : await this.#firstUnchanged(before, lastBefore);
     let last = head === null ? 0 : lastBefore;
@@ -131,6 +133,15 @@ export class LineEdit {
       writes.push(value === null ? { op: "delete", key } : setRow(key, value));
     }
     return { check: this.#check, writes, row, next };
+  }
+
+  /** The numbers that the owner has jumped over will never come (O2). */
+  async #skipHoles(): Promise<void> {
+    const { owner } = this.ref;
+    for (const [first, last] of this.row.gaps!.filter(([first, last]) => last - first + 1 >= MIN_JUMP)) {
+      const holes = this.kv.list({ start: orderKeys.hole(owner, first), end: orderKeys.hole(owner, last + 1) });
+      for await (const { key, value } of holes) this.row = withoutHole(this.row, [value, key[2] as number]);
+    }
   }
 
   async #firstUnchanged(head: PlaceRow, last: number): Promise<PlaceRow | null> {

@@ -22,12 +22,16 @@ export const isSeen = ({ seen, gaps }: LineRow, seq: number): boolean =>
 export function withSeen(row: LineRow, seq: number): LineRow | null {
   const { seen, gaps = [] } = row;
   if (seq === seen + 1) return { ...row, seen: seq };
-  const around = (
-    [first, last]: Gap,
-  ): Gap[] => [[first, Math.min(last, seq - 1)], [Math.max(first, seq + 1), last]];
-  const left = [...gaps, [seen + 1, seq] as Gap].flatMap(around).filter(([first, last]) => first <= last);
+  const left = without([...gaps, [seen + 1, seq]], [seq, seq]);
   return left.length > MAX_GAPS ? null : withGaps({ ...row, seen: Math.max(seen, seq) }, left);
 }
+
+/** @param hole sequences below `seen` that no event has */
+export const withoutHole = (row: LineRow, hole: Gap): LineRow => withGaps(row, without(row.gaps ?? [], hole));
+
+const without = (gaps: readonly Gap[], [from, to]: Gap): Gap[] =>
+  gaps.flatMap(([first, last]): Gap[] => [[first, Math.min(last, from - 1)], [Math.max(first, to + 1), last]])
+    .filter(([first, last]) => first <= last);
 
 /** @param seq one that was seen */
 export const seenUpTo = (row: LineRow, seq: number): LineRow =>

@@ -41,6 +41,8 @@ export interface HeartbeatDeps extends CommitDeps {
   /** Its state is saved with the heartbeats. */
   guardedClock?: GuardedClock | undefined;
   heartbeats: Heartbeats;
+  /** False: this instance sends nothing. */
+  deliveries?: boolean;
   timers: Timers;
   /** Monotonic ms. */
   clock(): number;
@@ -246,6 +248,7 @@ export class Heartbeat {
       started_at: this.#startedAt,
       dead_after: this.d.heartbeats.deadAfterMs + this.#measureExtension(),
       ...(wentBack ? { latest: this.#latest } : {}),
+      ...this.d.deliveries === false && { deliveries_off: true },
     };
     const key = jobKeys.heartbeat(this.d.jobs.instance), { schema } = this.d;
     if (schema !== undefined) {

@@ -17,6 +17,7 @@ import type { TenantRow } from "../../../lib/store/rows/tenants.ts";
 import type { EventKey, Id, IdentityId, Ids, PartnerId, TenantId } from "../../../lib/ids.ts";
 import { MINUTE_MS, SECOND_MS, VISIBILITY_MS } from "../../../lib/limits.ts";
 import type { By } from "../../audit/actor.ts";
+import { changesOf } from "../../audit/changes.ts";
 import { auditWrites } from "../../audit/write.ts";
 import type { ErasureScope } from "./types.ts";
 import type { ErasureRow, ExportRow, RequestRow } from "./rows.ts";
@@ -92,7 +93,7 @@ export async function requestErasure(
       throw notFound("message");
     }
     create(tx, newErasure(tx, id, scope, identity, request));
-    audit(tx, "erasure.requested", by, partner_id, id);
+    audit(tx, "erasure.requested", by, partner_id, id, { scope, identity_id: identity, message_id, thread_id });
     return tx.owner;
   });
 }
@@ -257,14 +258,15 @@ export async function markIdentityDeleted(
   const { partner_id } = await owners.tenantOf(mailbox.tenant);
   return await owners.run(mailbox, async (tx) => {
     const deleted = await deleteIdentity(tx, reason);
-    audit(tx, "erasure.requested", by, partner_id, deleted.erasure.id);
+    audit(tx, "erasure.requested", by, partner_id, deleted.erasure.id, { scope: "identity", identity_id: mailbox.id });
     return deleted;
   });
 }
 
-function audit(tx: Tx, action: string, by: By, partner: PartnerId | null, subject: string): void {
-  const d = { now: () => tx.now, ids: tx.ids };
-  for (const write of auditWrites(d, { action, by, tenant: tx.owner.tenant, partner, subject })) {
+/** @param erased the ids that say what is erased, so that a promotion can repeat it */
+function audit(tx: Tx, action: string, by: By, partner: PartnerId | null, subject: string, erased: object = {}): void {
+  const d = { now: () => tx.now, ids: tx.ids }, changes = changesOf(null, erased, Object.keys(erased));
+  for (const write of auditWrites(d, { action, by, tenant: tx.owner.tenant, partner, subject, changes })) {
     if (write.op === "set") tx.set(write.key, write.value);
   }
 }

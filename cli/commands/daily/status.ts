@@ -39,10 +39,14 @@ export const statusCommand: Command = {
       report.incidents.push(...incidents);
       report.next_cursor = next_cursor;
     }
-    line.answer(
-      report,
-      (onlyService ? serviceLines(report) : linesOf(report, tenant_id)).map(onOneLine).join("\n"),
-    );
+    const { hold } = report;
+    // The other lines would advise commands that a held store refuses.
+    const lines = hold
+      ? [`✗ ${hold.message}`, backlogLine(report), hold.fix]
+      : onlyService
+      ? serviceLines(report)
+      : linesOf(report, tenant_id);
+    line.answer(report, lines.map(onOneLine).join("\n"));
     if (onlyService) return report.service_state === "ok" ? 0 : 1;
     return report.state === "ok" || report.state === "warning" && !line.has("strict") ? 0 : 1;
   },
@@ -101,11 +105,14 @@ function headline(report: StatusReport): string {
   return complete ? "! Some events have failed or are being retried." : "! There may be an incident.";
 }
 
+const backlogLine = ({ backlog: { pending, retrying, failed }, counted_at }: StatusReport): string =>
+  `Backlog: ${pending} pending, ${retrying} retrying, ${failed} failed (counted at ${counted_at})`;
+
 function linesOf(report: StatusReport, tenant: string | undefined): string[] {
-  const { backlog: { pending, retrying, failed }, incidents } = report;
+  const { backlog: { retrying, failed }, incidents } = report;
   const lines = [
     headline(report),
-    `Backlog: ${pending} pending, ${retrying} retrying, ${failed} failed (counted at ${report.counted_at})`,
+    backlogLine(report),
     ...report.state !== "ok" ? faultLines(report) : [],
     ...listed(incidents, countIncidents(report)),
     ...(report.source_warnings ?? []).slice(0, MAX_PRINTED_INCIDENTS)

@@ -102,7 +102,7 @@ export const createKeyCommand: Command = {
         ...spec,
         tenant_id,
       }, null);
-    });
+    }, { mustExist: false });
     const { hash: _, ...key } = row;
     const [created_at, expires_at] = [
       isoOf(row.created_at),

@@ -75,6 +75,7 @@ const REMOVED: Record<string, Shape> = {
   attempt: block(object(), (value, key) => value === true || attempt(value, key)),
   place: object({ state: string, item }),
   orders: object(),
+  sequence_hole: number,
   catch_up: object(),
   recovery: object({ id: string, endpoint: string }),
   recovery_page: arrayOf(string),

@@ -44,6 +44,11 @@ export interface Progress {
   isDone: boolean;
 }
 
+/** See `StorePorts.mustExist`. */
+export class NoStoreError extends Error {
+  override name = "NoStoreError";
+}
+
 /** What a driver needs of its surroundings. */
 export interface StorePorts {
   timers: Timers;
@@ -57,6 +62,8 @@ export interface StorePorts {
   random: Pick<Random, "bytes">;
   /** Where it came from a file: the URL of a PostgreSQL store, or the token that the driver `needs`. */
   credential?: Credential<string> | undefined;
+  /** The driver creates no store, and throws `NoStoreError` in its place. */
+  mustExist?: boolean | undefined;
   /** Called after each step while the driver migrates its tables. What it throws ends the opening. */
   migrating?: ((progress: Progress) => void) | undefined;
 }

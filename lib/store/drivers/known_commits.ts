@@ -64,7 +64,7 @@ export class KnownCommits {
   readonly #free: Slot[] = [];
   #slots = 0;
   /** See `Kv.onFailover`. */
-  readonly failoverListeners: (() => void)[] = [];
+  readonly failoverListeners: ((isLoss: boolean) => void)[] = [];
 
   constructor(readonly kv: Pick<Kv, "get" | "atomic">, readonly d: KnownCommitsDeps) {}
 
@@ -106,13 +106,13 @@ export class KnownCommits {
       this.#free.push(slot);
       if (refusal !== null) throw refusal;
       if (isKnown) return { ok: false };
-      this.#suspectFailover();
+      this.#suspectFailover(true);
       throw new StoreError("unanswered");
     }
     const written = await this.#find(slot, number);
     this.#free.push(slot);
     if (written !== null) return { ok: true, versionstamp: written };
-    this.#suspectFailover();
+    this.#suspectFailover(false);
     if (refusal !== null) throw refusal;
     return { ok: false };
   }
@@ -120,12 +120,12 @@ export class KnownCommits {
   /** The first check of a new witness passes after a failover, too. So the used-up witness is compared one last time. */
   async #retire(slot: Slot): Promise<void> {
     if (this.#isOld(slot) || await this.#isAsWritten(slot)) return;
-    this.#suspectFailover();
+    this.#suspectFailover(true);
     throw new StoreError("unanswered");
   }
 
-  #suspectFailover(): void {
-    for (const listener of this.failoverListeners) listener();
+  #suspectFailover(isLoss: boolean): void {
+    for (const listener of this.failoverListeners) listener(isLoss);
   }
 
   /**
@@ -157,6 +157,7 @@ export class KnownCommits {
         );
         if (versionstamp === slot.versionstamp) continue;
         slot.versionstamp = versionstamp;
+        if ((value ?? 0) < number) this.#suspectFailover(true); // the witness went back
         return value === number ? versionstamp : null;
       } catch (error) {
         // Nothing is wrong with a witness: whoever calls it malformed has a fault.

@@ -28,7 +28,13 @@ export function overNetwork(
   };
   if (kv.reserve) port.reserve = kv.reserve.bind(kv); // it has deadlines of its own, and must not be repeated
   if (kv.reserving) port.reserving = kv.reserving.bind(kv);
-  if (truthful) port.onFailover = (listener) => void commits.failoverListeners.push(listener);
+  if (kv.server) port.server = kv.server.bind(kv);
+  if (truthful) {
+    port.onFailover = (listener) => {
+      commits.failoverListeners.push(listener);
+      kv.onFailover?.(listener);
+    };
+  }
   return { kv: port, answers };
 }
 

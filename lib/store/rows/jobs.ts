@@ -191,6 +191,8 @@ export const heartbeat = z.object({
   store_version: z.int().optional(),
   /** For how long it may be silent, ms. */
   dead_after: ms.optional(),
+  /** It sends nothing: its store is held, or its deliveries are off. */
+  deliveries_off: z.literal(true).optional(),
   /** The background tasks that have made no progress for `ms`. Absent: none is stuck. */
   stuck: z.array(z.object({ task: z.string(), ms })).optional(),
 });

@@ -1,6 +1,7 @@
 /** Ordered delivery: which endpoints keep an order, and how far each owner's events have come at each of them. */
 import * as z from "zod";
 import type { EndpointId } from "../../ids.ts";
+import { REPLAY_WINDOW_MS } from "../../limits.ts";
 import type { Key, Prefix } from "../key.ts";
 import { id, ms } from "./columns.ts";
 import { deliverItem, type InLine } from "./jobs.ts";
@@ -40,6 +41,9 @@ export const lineRow = z.object({
 });
 export type LineRow = z.infer<typeof lineRow>;
 
+/** A line needs a hole until it has seen the event after it. */
+export const HOLE_KEPT_MS = REPLAY_WINDOW_MS;
+
 export const orderKeys = {
   /** Some endpoint was given an order at some time. Until then no append asks for `orders`. */
   ordering: (): Key<true> => ["ordering"],
@@ -51,4 +55,6 @@ export const orderKeys = {
   placesOfLine: (l: LineRef): Prefix<PlaceRow> => ["place", l.endpoint, l.order, l.owner],
   placesOf: (endpoint: EndpointId): Prefix<PlaceRow> => ["place", endpoint],
   places: (): Prefix<PlaceRow> => ["place"],
+  /** An owner has skipped the sequences from the value up to `last` (`live/sequence_floor.ts`). */
+  hole: (owner: LineRef["owner"], last: number): Key<number> => ["sequence_hole", owner, last],
 };

@@ -5,6 +5,25 @@ import type { Bound, Key, KvKey, Prefix } from "../key.ts";
 import { id, ms } from "./columns.ts";
 import type { RetentionRow } from "./retention.ts";
 
+/** Why a store is held (`live/hold.ts`). */
+const storedHold = z.object({
+  reason: z.enum(["backup", "other_database", "recovered", "moved", "replaced"]),
+  /** Up to when it has the data of the live store. Null: unknown. Absent: the next start finds that out. */
+  as_of: ms.nullable().optional(),
+});
+export type StoredHold = z.infer<typeof storedHold>;
+
+/** A PostgreSQL database, by the ids that its server has given. Null: the store's role may not read it. */
+const databaseIdentity = z.object({
+  cluster: z.string().nullable(),
+  database: z.string(),
+  /** Of the table with the rows. */
+  table: z.string(),
+  timeline: z.string().nullable(),
+  major_version: z.int(),
+});
+export type DatabaseIdentity = z.infer<typeof databaseIdentity>;
+
 /** `schema.ts` explains it. */
 export const storeSchema = z.object({
   version: z.int().positive(),
@@ -13,6 +32,11 @@ export const storeSchema = z.object({
   raised_at: ms.optional(),
   /** When the store reached each of its earlier versions. 0: it was created in that version. */
   reached_at: z.record(z.string(), ms).optional(),
+  // `live/live_state.ts` explains these four.
+  environment: z.string().optional(),
+  database: databaseIdentity.optional(),
+  sequence_floor: z.int().nonnegative().optional(),
+  hold: storedHold.optional(),
   // Only `migrations/background_flags.ts` reads these. Every write of the row keeps them.
   failures_indexed: z.literal(true).optional(),
   jobs_queued: z.literal(true).optional(),

@@ -10,12 +10,12 @@
  * - Each sign of life checks that the row is still the same. So an instance that the sweep did not see, because
  *   it was starting or hung, learns of the raise within seconds. If its release is too old, it ends.
  * - New forms are written from a minute after the raise. By then that has happened everywhere.
- * - A transfer (`transfer/`) is announced in the same row, so every instance learns of it in the same way.
+ * - A transfer (`transfer/`) is announced in the same row, so every instance learns of it in the same way. So are a hold and its end (`live/`).
  */
 import { invariant, OperatorError } from "../../errors.ts";
 import { DAY_MS, GRACEFUL_STOP_MS, MINUTE_MS, SECOND_MS, STOP_EXTENSION_MS } from "../../limits.ts";
 import { CONFLICT, retryOnConflict } from "../commit/change.ts";
-import type { Check, Kv } from "../kv.ts";
+import type { Check, Kv, KvEntryMaybe } from "../kv.ts";
 import { ALWAYS_WRITTEN } from "./formats.ts";
 import { instanceHeartbeats } from "./live_instances.ts";
 import { schemaOfRows, type SchemaRow, schemaRow, storeKeys } from "../rows/store.ts";
@@ -123,6 +123,8 @@ export class Schema {
   readonly #outgrown = Promise.withResolvers<SchemaTooNewError>();
   readonly #transferBegun = Promise.withResolvers<void>();
   #inTransfer = false;
+  /** Called when `refresh` has found the row changed, which waits for it. */
+  onChange: (() => Promise<unknown>) | null = null;
   /** The reads of the row are numbered as they begin, because their responses may come in another order. */
   #lastReadBegun = 0;
   #lastReadApplied = 0;
@@ -207,6 +209,11 @@ export class Schema {
     return this.#inTransfer;
   }
 
+  /** The row as it was last read. */
+  get entry(): KvEntryMaybe<SchemaRow> {
+    return { ...this.check(), value: this.#row } as KvEntryMaybe<SchemaRow>;
+  }
+
   /** A commit with this check fails once the row has changed. `refresh` is due then. */
   check(): Check {
     return { key: storeKeys.schema(), versionstamp: this.#versionstamp };
@@ -215,6 +222,7 @@ export class Schema {
   async refresh(): Promise<void> {
     const read = ++this.#lastReadBegun;
     const { value, versionstamp } = await this.d.kv.get(storeKeys.schema());
+    if (versionstamp !== this.#versionstamp) await this.onChange?.();
     if (read < this.#lastReadApplied) return;
     const row = schemaRow.parse(value);
     this.#versionstamp = versionstamp;

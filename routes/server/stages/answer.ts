@@ -4,6 +4,7 @@ import { ApiError } from "../../../lib/errors.ts";
 import { SECOND_MS } from "../../../lib/limits.ts";
 import { LoadError } from "../../../lib/runtime/loading.ts";
 import type { LogFields } from "../../../lib/runtime/log.ts";
+import { storeHeld } from "../../../lib/store/live/hold.ts";
 import type { KeyRow } from "../../../lib/store/rows/control.ts";
 import { callerOf, demand } from "../auth.ts";
 import { errorAnswer, faultOf } from "../errors.ts";
@@ -48,6 +49,10 @@ export const routedOf = (c: HonoContext<Env>): Routed => ({
   started: c.get("started"),
 });
 
+/** Svix's SDKs get or create the application before each message. */
+const worksWhileHeld = (row: Route, request: PlainRequest): boolean =>
+  row.whileHeld ?? row.getsOrCreates?.(request) ?? row.sendsEvents;
+
 /** `answer` as a handler of the router. */
 export const answerInRouter = async (
   c: HonoContext<Env>,
@@ -70,6 +75,8 @@ export async function answer(
       const client = routed.client?.address ?? "";
       const keys = row.outlastsStore ? withLastKnownKeys(services) : services;
       key = await (row.dialect?.callerOf ?? callerOf)(request.headers, client, keys, limiter);
+      const hold = services.hold();
+      if (hold !== null && !worksWhileHeld(row, request)) throw storeHeld(hold);
       if (!bringsEvents(row, key, request)) Object.assign(headers, limiter.take("key", key.id));
       (row.dialect?.demand ?? demand)(key, row.permission);
     }

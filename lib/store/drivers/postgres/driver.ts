@@ -16,6 +16,7 @@ import type { EndOfTurn } from "./read_batcher.ts";
 import { Reservations } from "./reservations.ts";
 import { Layout } from "./schema/layout.ts";
 import { ServerClock } from "./clock.ts";
+import { ServerWatch } from "./server.ts";
 import { Session } from "./session.ts";
 import { prepare } from "./statements.ts";
 import { MAX_CHECKS } from "./commit/operation.ts";
@@ -36,7 +37,7 @@ export const postgresDriver = (sockets: Sockets, endOfTurn: EndOfTurn): StoreDri
     file: false,
   },
   backup: "Use pg_dump and pg_restore, or the backups of whoever runs the server. " +
-    "Or copy it into a file while no service runs: pylota-webhooks store copy.",
+    "Or copy it into a file while no service runs: pylota-webhooks store copy --backup.",
   takes: isPostgresUrl,
   fault(url) {
     try {
@@ -100,7 +101,7 @@ async function connect(
   const migrateSchema = async (): Promise<string | null> => {
     const connection = await open();
     try {
-      const obstacle = await migrate(connection, ports.timers);
+      const obstacle = await migrate(connection, ports.timers, ports.mustExist);
       await moveQueue(connection, ports);
       return obstacle;
     } finally {
@@ -112,11 +113,11 @@ async function connect(
   const migrateAgain = async (): Promise<void> =>
     void await (migrating ??= migrateSchema().finally(() => migrating = null));
   using opened = new DisposableStack(); // closes what is open when the next one fails
-  const versions = new Versions(), layout = new Layout();
+  const versions = new Versions(), layout = new Layout(), serverWatch = new ServerWatch();
   const addSession = async (): Promise<void> => {
     const session = await Session.open(
       open,
-      (connection) => prepare(connection, { versions, layout, migrate: migrateAgain }),
+      (connection) => prepare(connection, { versions, layout, serverWatch, migrate: migrateAgain }),
       ports,
     );
     sessions.push(opened.adopt(session, () => session.close()));
@@ -138,6 +139,6 @@ async function connect(
   const time = new ServerClock(readers, ports);
   await time.start();
   const reservations = new Reservations(readers.sessions[0]!, ports);
-  const parts = { layout, obstacle, readers, writers, reservations, bells, time, versions };
+  const parts = { layout, obstacle, readers, writers, reservations, bells, time, versions, serverWatch };
   return new PgKv({ ...parts, endOfTurn, timers: ports.timers, now: time.now, reconnect: demoted });
 }

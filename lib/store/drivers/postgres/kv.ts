@@ -4,7 +4,7 @@
  * Reads have sessions of their own, so none waits behind a commit that goes to disk.
  */
 import type { KvKey } from "../../key.ts";
-import type { Atomic, Kv, KvEntry, KvEntryMaybe, KvListOptions, KvListSelector, Reserved } from "../../kv.ts";
+import type { Atomic, Kv, KvEntry, KvEntryMaybe, KvListOptions, KvListSelector, Reserved, Server } from "../../kv.ts";
 import { boundsOf, decodeKey } from "../key_bytes.ts";
 import { encodeForRead, refuseKeys } from "../refusals.ts";
 import { Operation, type OperationDeps } from "./commit/operation.ts";
@@ -13,6 +13,7 @@ import type { ServerClock } from "./clock.ts";
 import { type EndOfTurn, ReadBatcher } from "./read_batcher.ts";
 import type { Repeater } from "../repeater.ts";
 import type { Reservations } from "./reservations.ts";
+import type { ServerWatch } from "./server.ts";
 import { decodeValue, type Row, stampOf } from "./values.ts";
 import { decodeOrMark } from "../../damage/damaged_row.ts";
 
@@ -23,6 +24,7 @@ export interface PgKvDeps extends OperationDeps {
   /** See `Opened.upgradeObstacle`. */
   obstacle: string | null;
   time: ServerClock;
+  serverWatch: ServerWatch;
   endOfTurn: EndOfTurn;
 }
 
@@ -50,6 +52,14 @@ export class PgKv implements Kv {
 
   reserving(): Promise<void> | null {
     return this.d.reservations.reserving;
+  }
+
+  server(): Server {
+    return this.d.serverWatch.current!;
+  }
+
+  onFailover(listener: (isLoss: boolean) => void): void {
+    this.d.serverWatch.listeners.push(() => listener(false));
   }
 
   /** One page: as many rows as `limit` says. */

@@ -8,6 +8,7 @@ import { isDirect, SERVER_START } from "../../../postgres/pooler.ts";
 import { OLDEST_TRANSACTIONS } from "./oldest_transactions.ts";
 import { PooledCalls } from "./pooled_calls.ts";
 import { type Layout, readRelease, type Table } from "./schema/layout.ts";
+import { RENEW_ROW, type ServerWatch } from "./server.ts";
 import type { Caller } from "./session.ts";
 import { ADVANCE_VERSIONS, type Versions } from "./commit/versions.ts";
 
@@ -117,6 +118,7 @@ const STATEMENTS: Record<string, string> = {
   ...readsOf("both", "pylota_store.rows"),
   ...COMMITS,
   advance: ADVANCE_VERSIONS,
+  renew: RENEW_ROW,
   reserve: RESERVE,
   ring: RING,
   time: "select (extract(epoch from clock_timestamp()) * 1000)::bigint",
@@ -135,19 +137,25 @@ export async function refuseStandby(connection: Connection): Promise<void> {
   }
 }
 
-/**
- * @param migrate called when a failover or a restore has taken the store back to before the move of its queue
- * @throws PgError
- */
+interface PrepareDeps {
+  versions: Versions;
+  layout: Layout;
+  serverWatch: ServerWatch;
+  /** Called when a failover or a restore has taken the store back to before the move of its queue. */
+  migrate(): Promise<void>;
+}
+
+/** @throws PgError */
 export async function prepare(
   connection: Connection,
-  { versions, layout, migrate }: { versions: Versions; layout: Layout; migrate(): Promise<void> },
+  { versions, layout, serverWatch, migrate }: PrepareDeps,
 ): Promise<Caller> {
   await refuseStandby(connection);
   while (!layout.update(await readRelease(connection))) await migrate();
   const call = await isDirect(connection) ? await prepareDirect(connection) : await preparePooled(connection);
   const [row] = await call("advance", versions.advanceParameters());
   versions.record(row![0] as bigint);
+  await serverWatch.observe(connection, call);
   return call;
 }
 

@@ -3,6 +3,7 @@ import { SECOND_MS } from "../../../../limits.ts";
 import { type Connection, ConnectionEnded, PgError, silence } from "../../../../postgres/connection.ts";
 import type { Timers } from "../../../../runtime/ports.ts";
 import { inTime } from "../../../../runtime/waits.ts";
+import { NoStoreError } from "../../driver.ts";
 import { STATEMENT_MS } from "../statements.ts";
 import decode from "../views/decode.sql" with { type: "text" };
 import views from "../views/views.sql" with { type: "text" };
@@ -42,10 +43,10 @@ export const BEGIN = `begin isolation level read committed; set local search_pat
 
 /**
  * @returns why the later revisions have to wait, and what to do, for people. Null: the schema is up to date.
- * @throws PgError, UnusableSchemaError, NewerSchemaError, ConnectionEnded. The caller then closes the connection.
+ * @throws PgError, UnusableSchemaError, NewerSchemaError, NoStoreError, ConnectionEnded. The caller then closes the connection.
  */
-export const migrate = (connection: Connection, timers: Timers): Promise<string | null> =>
-  withDeadline(applySteps(connection), timers);
+export const migrate = (connection: Connection, timers: Timers, mustExist = false): Promise<string | null> =>
+  withDeadline(applySteps(connection, mustExist), timers);
 
 /** @throws ConnectionEnded when the server is silent */
 export async function withDeadline<T>(work: Promise<T>, timers: Timers): Promise<T> {
@@ -54,8 +55,9 @@ export async function withDeadline<T>(work: Promise<T>, timers: Timers): Promise
   return done.value;
 }
 
-async function applySteps(connection: Connection): Promise<string | null> {
+async function applySteps(connection: Connection, mustExist: boolean): Promise<string | null> {
   let revision = await revisionOf(connection);
+  if (revision === null && mustExist) throw new NoStoreError();
   if (revision !== null && revision >= REVISIONS.length) return null;
   try {
     await connection.run(BEGIN);

@@ -1,0 +1,167 @@
+/** `pylota-webhooks store promote` makes a held store the live one, or a staging copy. `actors/promotion/` has its steps. */
+import { netChanges } from "../../actors/promotion/later_changes.ts";
+import type { LaterChange, Standing } from "../../actors/promotion/protocol.ts";
+import { onOneLine } from "../../clients/cli/text.js";
+import { mintKey } from "../../lib/api_key_text.ts";
+import { SECOND_MS } from "../../lib/limits.ts";
+import { pause } from "../../lib/runtime/waits.ts";
+import { readSettings } from "../../lib/settings/config.ts";
+import { type Command, CommandLineError, type Line, Refused } from "../command.ts";
+import { confirm } from "../confirm.ts";
+import { storeArgument } from "../store_argument.ts";
+import { announceStore } from "../store_target.ts";
+import { refuseStoreConflict } from "../target_conflict.ts";
+import { holdStore, mustBeStopped, opened, type Place, shownStore } from "../transfer/places.ts";
+import { serviceClient, serviceUrlIn } from "../transfer/service_client.ts";
+import { readAuditFiles } from "./audit_file.ts";
+import { PromotionClient, withLocalService } from "./client.ts";
+import { type Found, laterInExport, laterInStore } from "./later_changes.ts";
+import { outboxGaps } from "./outbox_gaps.ts";
+import { changeLines, gapLine, iso, type Repeated, standingLines, waitingLine } from "./report.ts";
+
+const POLL_MS = SECOND_MS / 4;
+
+/** Where the later changes come from. Both are null if the user has named neither. */
+interface Sources {
+  old: Place | null;
+  exported: LaterChange[] | null;
+}
+
+export const promoteCommand: Command = {
+  name: "store promote",
+  kind: "offline",
+  summary: "make a restored or copied store the live one, and repeat what was revoked or erased since",
+  options: {
+    store: { value: "STORE", about: "the held store (default PM_STORE), or its service as api+https://HOST" },
+    from: { value: "STORE", about: "the old store, from which later changes are repeated; it is held afterwards" },
+    audit: { value: "FILE", about: "or its audit log, from: audit list --format jsonl", many: true },
+    staging: { about: "disable every endpoint, source and recipient, drop what waits, and replace all keys" },
+  },
+  examples: [
+    "PM_STORE=./data/restored.db pylota-webhooks store promote --from ./data/pm.db",
+    "pylota-webhooks store promote --audit audit.jsonl",
+    "PM_ENV_NAME=staging PM_STORE=./staging.db pylota-webhooks store promote --staging",
+    "PM_TRANSFER_KEY=… pylota-webhooks store promote --store api+https://hooks.example.com --audit audit.jsonl",
+  ],
+  async run(line) {
+    const from = line.text("from"), files = line.all("audit");
+    if (from !== undefined && files.length > 0) throw new CommandLineError("give --from or --audit, not both");
+    if (from !== undefined && serviceUrlIn("--from", from) !== null) {
+      throw new CommandLineError("--from must be a store; for a running service, export its audit log and use --audit");
+    }
+    const exported = files.length === 0 ? null : await readAuditFiles(files);
+    const withOld = (work: (old: Place | null) => Promise<void>): Promise<void> =>
+      from === undefined ? work(null) : opened(line.host, storeArgument(line, "--from", from), work, { mustExist: true });
+    await withOld((old) => withTarget(line, old, (client, outboxes) => promote(line, client, { old, exported }, outboxes)));
+  },
+};
+
+/** @param work gets the URLs of `PM_OUTBOX`, if the command has the service's settings */
+async function withTarget(
+  line: Line,
+  old: Place | null,
+  work: (client: PromotionClient, outboxes: readonly string[]) => Promise<void>,
+): Promise<void> {
+  const given = line.text("store"), url = given === undefined ? null : serviceUrlIn("--store", given);
+  if (url !== null) {
+    await announceStore(line, url);
+    return await work(new PromotionClient(serviceClient(url, line.env, (text) => line.notice(text)).transport), []);
+  }
+  if (given === undefined) refuseStoreConflict(line);
+  const named = given === undefined ? {} : { PM_STORE: storeArgument(line, "--store", given), PM_STORE_FILE: "" };
+  const parsed = readSettings({ ...line.host.env(), ...named }, line.host);
+  if (old !== null && shownStore(line.host, old.store) === shownStore(line.host, parsed.store)) {
+    throw new CommandLineError("--from must be the old store, and PM_STORE or --store the restored one");
+  }
+  await announceStore(line, parsed.store);
+  await withLocalService(line.host, parsed, (client) => work(client, parsed.outboxes));
+}
+
+async function promote(
+  line: Line,
+  client: PromotionClient,
+  sources: Sources,
+  outboxes: readonly string[],
+): Promise<void> {
+  const isStaging = line.has("staging"), { old } = sources;
+  const standing = await stillStanding(line, client), about = standingLines(standing);
+  if (old !== null && !isStaging) await mustBeStopped(old, "promote");
+  const { changes: later, overlaps } = await laterChanges(client, sources);
+  if (isStaging && standing.hold === null) {
+    await confirm(line, `${about.join(" ")} It may be the live one, and --staging disables all its endpoints and keys.`);
+  } else if (!isStaging && !overlaps) {
+    const why = sources.exported === null
+      ? "Without --from or --audit, nothing that was revoked, deleted, erased, cancelled or rotated since is repeated."
+      : "The store has no entry of the audit log, so the export may not reach back to its backup.";
+    await confirm(line, [...about, waitingLine(await client.waiting()), why].join(" "));
+  }
+
+  const changes: Repeated[] = [];
+  for await (const { at, action, subject, result, note } of client.repeat(netChanges(later))) {
+    changes.push({ at, action, subject, result, note });
+  }
+  if (!isStaging && !line.has("yes")) refuseFailures(changes);
+  await client.cutOff(isStaging);
+  if (old !== null && !isStaging) await holdStore(old, "replaced", (text) => line.notice(text));
+  const key = isStaging ? mintKey(standing.key_mode, line.host.random).text : undefined;
+  const waiting = isStaging ? null : await client.waiting();
+  const gaps = isStaging ? [] : await outboxGaps(line, outboxes, standing);
+  await client.finish({ staging_key: key });
+
+  const ending = waiting === null
+    ? [
+      "It is now a staging copy. Its endpoints, sources and recipients are disabled, and nothing waits to be sent.",
+      "All its API keys are revoked. The new key is shown only this once:",
+      key!,
+    ]
+    : ["It is now the live store. Everybody is signed out, and sequences jump ahead.", waitingLine(waiting)];
+  line.answer(
+    {
+      was_held: standing.hold?.reason ?? null,
+      as_of: standing.as_of === null ? null : iso(standing.as_of),
+      changes: changes.map((change) => ({ ...change, at: iso(change.at) })),
+      waiting,
+      outbox_gaps: gaps.map((gap) => ({ ...gap, from: iso(gap.from), until: iso(gap.until) })),
+      key,
+    },
+    [...about, ...changeLines(changes), ...gaps.map(gapLine), ...ending].map(onOneLine).join("\n"),
+  );
+}
+
+/** A copy has the heartbeats of the live store's instances. They are waited out. @throws Refused if one is renewed */
+async function stillStanding(line: Line, client: PromotionClient): Promise<Standing> {
+  const first = await client.standing();
+  for (let standing = first;; standing = await client.standing()) {
+    if (standing.delivering_at === null) return { ...standing, as_of: first.as_of };
+    if (standing.delivering_at > first.delivering_at!) {
+      throw new Refused(
+        "in_use",
+        "Cannot promote this store: a service runs on it, and is delivering.",
+        "Check that you have named the right store. If it is a copy, stop that service first.",
+      );
+    }
+    await pause(POLL_MS, line.host.timers);
+  }
+}
+
+/** @throws Refused for an old store of which the held one is no copy */
+async function laterChanges(client: PromotionClient, { old, exported }: Sources): Promise<Found> {
+  if (old === null) return await laterInExport(client, exported ?? []);
+  const found = await laterInStore(client, old.kv);
+  if (found.overlaps) return found;
+  throw new Refused(
+    "other_store",
+    `Cannot repeat the changes of ${old.shown}: its audit log has nothing in common with this store's.`,
+    "Name the store that the backup was made from. Nothing was changed.",
+  );
+}
+
+function refuseFailures(changes: readonly Repeated[]): void {
+  const failed = changes.filter(({ result }) => result === "failed");
+  if (failed.length === 0) return;
+  throw new Refused(
+    "not_repeated",
+    ["Cannot promote the store, and it stays held.", ...changeLines(failed)].join("\n"),
+    "Run the command again with a better source. To promote the store without these changes, add --yes.",
+  );
+}

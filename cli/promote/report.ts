@@ -1,0 +1,60 @@
+/** The words of `store promote`. Pure. */
+import type { LaterChange, Outcome, Standing, Waiting } from "../../actors/promotion/protocol.ts";
+import { durationText } from "../../lib/text/text.ts";
+import type { OutboxGap } from "./outbox_gaps.ts";
+
+export type Repeated = Pick<LaterChange, "at" | "action" | "subject"> & Outcome;
+
+/** Lines of each result. `--json` has all. */
+const MAX_LISTED = 20;
+
+const HEADINGS: Readonly<Record<Outcome["result"], string>> = {
+  repeated: "Repeated",
+  absent: "Not needed, because this store lacks their subject",
+  not_repeated: "Not repeated, so make them again if you still want them",
+  needs_you: "Repeated as far as possible, and the rest is up to you",
+  failed: "Could not be repeated",
+};
+
+export const iso = (ms: number): string => new Date(ms).toISOString();
+
+const counted = (count: number, one: string, many = `${one}s`): string => `${count} ${count === 1 ? one : many}`;
+
+export function standingLines({ hold, as_of, now }: Standing): string[] {
+  return [
+    hold === null ? "The store is not held." : `The store is held, because ${hold.cause}.`,
+    as_of === null
+      ? "Its age is unknown."
+      : `It has the data up to ${iso(as_of)}, which was ${durationText(Math.max(0, now - as_of))} ago.`,
+  ];
+}
+
+export function waitingLine({ deliveries, endpoints, unrouted_events }: Waiting): string {
+  const parts = [
+    deliveries > 0 && `${counted(deliveries, "delivery", "deliveries")} to ${counted(endpoints, "endpoint")}`,
+    unrouted_events > 0 && `${counted(unrouted_events, "event")} to the endpoints that want them`,
+  ].filter(Boolean);
+  return parts.length === 0
+    ? "Nothing waits to be sent."
+    : `It will send up to ${parts.join(", and ")}. Receivers may have some of these already.`;
+}
+
+export function changeLines(changes: readonly Repeated[]): string[] {
+  return Object.entries(HEADINGS).flatMap(([result, heading]) => {
+    const all = changes.filter((change) => change.result === result);
+    if (all.length === 0 || result === "absent") return all.length === 0 ? [] : [`${heading}: ${all.length}`];
+    // What asks for a person is never cut off.
+    const shown = all[0]!.note === undefined ? all.slice(0, MAX_LISTED) : all;
+    return [
+      `${heading}:`,
+      ...shown.flatMap(({ at, action, subject, note }) => [`  ${iso(at)}  ${action}  ${subject}`, ...note ? [`    ${note}`] : []]),
+      ...shown.length < all.length ? [`  and ${all.length - shown.length} more, which --json lists`] : [],
+    ];
+  });
+}
+
+export const gapLine = ({ outbox, from, until, exact }: OutboxGap): string =>
+  exact
+    ? `The outbox ${outbox} cannot send again what it relayed from ${iso(from)} to ${iso(until)}. Emit those events again.`
+    : `The outbox ${outbox} cannot send again what it relayed from ${iso(from)} up to its oldest kept copy. ` +
+      "To see that time, run there: select min(relayed_at) from pylota.relayed";

@@ -1,0 +1,28 @@
+/** The only page of the console and the portal while the store is held. */
+import { causeOfHold, type Hold, HOLD_EFFECT } from "../../../lib/store/live/hold.ts";
+import type { Look } from "../look.ts";
+import { door, type View } from "../table.ts";
+import { Code } from "../ui/code.tsx";
+import { Note } from "../ui/kit.ts";
+
+/** @param look of the portal, whose visitors can do nothing about it */
+export function heldPage(hold: Hold, look: Look | undefined): View {
+  if (look !== undefined) {
+    const body = <Note tone="warn" title="This page is not available now.">Try again later.</Note>;
+    return door("Not available", body, { status: 503, look });
+  }
+  return door(
+    "The store is held",
+    <div class="stack narrow">
+      <Note tone="bad" title={`This store may not be the live one, because ${causeOfHold(hold)}.`}>
+        {HOLD_EFFECT} Nobody can sign in, because access may have been revoked in the live store.
+      </Note>
+      <p>To make it the live store, run:</p>
+      <Code id="promote" text="pylota-webhooks store promote" wrap />
+      <p>To use it as a staging copy that reaches no customer, run:</p>
+      <Code id="promote-staging" text="pylota-webhooks store promote --staging" wrap />
+      <a href="/docs/operate/restore">Read the guide to restores</a>
+    </div>,
+    { status: 423 },
+  );
+}
