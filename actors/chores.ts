@@ -37,7 +37,10 @@ export interface Chores {
   sawParkedAt(): number;
 }
 
-export function registerChores(d: ChoresDeps, { members, tender, repairer }: Operations): Chores {
+export function registerChores(
+  d: ChoresDeps,
+  { members, tender, repairer, cancellations }: Operations,
+): Chores {
   const { background, flow: { pump } } = d, { recoveries, erasures, catchUps } = members;
   let isWarm = false, sawParkedAt = -Infinity;
 
@@ -73,6 +76,7 @@ export function registerChores(d: ChoresDeps, { members, tender, repairer }: Ope
     deleted: (run) => endDeleted(d, run.checkpoint),
     catch_up: () => catchUps.resumeAll(),
   });
+  const cancelled = register({ cancellations: (run) => cancellations.run(run) }, { detached: true });
   const incidents = register({ open_incidents: () => d.incidents.sweep() }, { detached: true });
   const troubles = register({
     [REPAIR_TASK]: (run) => repairIndex({ ...d, ...members, kv: pacedScan(d) }, run),
@@ -137,10 +141,11 @@ export function registerChores(d: ChoresDeps, { members, tender, repairer }: Ope
       if (failovers > 0 || checksWakeups) wakeAll(wakeups);
       if (isTimeForOldRows(d.now())) wakeAll(staged);
       if (d.incidents.hasOpen || isTimeForOldRows(d.now())) wakeAll(incidents);
+      if (cancellations.hasWork) wakeAll(cancelled);
       const isNew = !isWarm;
       pump.whenJobsExist(() => {
         wakeAll(ofWaiting);
-        if (isTimeForOldRows(d.now())) wakeAll(troubles);
+        if (isTimeForOldRows(d.now())) wakeAll([...troubles, ...cancelled]);
         // A new instance does not know whether the last one left old rows. On a store in use that is worth a read.
         if (isNew) retention.wake(true);
       });

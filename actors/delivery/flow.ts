@@ -26,6 +26,7 @@ import { logContextOf } from "./model/log_context.ts";
 import type { FlowObserver } from "./model/observer.ts";
 import { type DeliverDeps, openDeliver, resultWithoutTurn } from "./pipeline/deliver.ts";
 import { type Delivery, expired, type OpenClaim, openClaim, type Result } from "./model/delivery.ts";
+import type { Target } from "./model/target.ts";
 import type { Directory } from "./endpoints/directory.ts";
 import { hasOutwaited } from "./endpoints/throttle.ts";
 import { fanOut, type Hot, type Part } from "./pipeline/fan_out.ts";
@@ -223,6 +224,21 @@ export class Flow {
   /** Whether jobs are under way here, or due rows wait for room. */
   get busy(): boolean {
     return this.#claims.size > 0 || this.memory.size > 0 || this.#admission.hasWaiting;
+  }
+
+  /** The endpoint's deliveries in this instance whose attempts have not begun. */
+  unstarted(endpoint: EndpointId): Delivery[] {
+    return this.#claims.keys().flatMap(({ open }) => open)
+      .filter(({ started, target }) => !started && target.row.id === endpoint).toArray();
+  }
+
+  /** Ends at once what waits in the endpoint's lane and is cancelled. Other instances end theirs at its turn. */
+  endCancelled(target: Target): void {
+    for (const delivery of this.unstarted(target.row.id)) {
+      if (!target.cancellations?.selects(delivery.item) || !this.lanes.remove(delivery)) continue;
+      delivery.target = target;
+      this.#enter(delivery);
+    }
   }
 
   #hold(claim: OpenClaim): void {

@@ -11,7 +11,9 @@ import { Erasures } from "./erasure/erasures.ts";
 import { History } from "./history/history.ts";
 import type { Receiver } from "./matching/matcher.ts";
 import { BacklogReader } from "./stats/backlog_reader.ts";
-import { cancel, type CancelChoice, previewCancel } from "./cancel/cancel.ts";
+import { cancel, previewCancel } from "./cancel/cancel.ts";
+import { CancellationCleaner } from "./cancel/cleaner.ts";
+import type { CancelChoice } from "./model/cancellations.ts";
 import { challengeEndpoint } from "./trials/challenge.ts";
 import { Recoveries } from "./resend/recovery/recoveries.ts";
 import { redrive } from "./resend/redrive/redrive.ts";
@@ -48,6 +50,7 @@ export function wireOperations(d: Pipeline) {
     }),
     recoveries = new Recoveries(d),
     catchUps = new CatchUps({ ...d, endPause, hasBacklog: (endpoint) => d.flow.lanes.hasBacklog(endpoint) });
+  const cancellations = new CancellationCleaner(d);
   // A probe begins with its change, or when the endpoint is enabled, resumed or verified afterwards.
   d.watched.onWrite(endpointKeys.endpoints(), (write) => {
     const row = write.op === "set" ? write.value as EndpointRow : null;
@@ -59,7 +62,7 @@ export function wireOperations(d: Pipeline) {
   const members = {
     /** False with `--no-deliveries`. */
     isDelivering: d.deliveries,
-    deliveries: deliveriesOf(d, catchUps, tender, delays),
+    deliveries: deliveriesOf(d, { catchUps, tender, delays, cancellations }),
     flow: d.flow,
     /** The pace of each endpoint. */
     lanes: d.flow.lanes,
@@ -108,11 +111,18 @@ export function wireOperations(d: Pipeline) {
     /** Why the store did not take this instance's last sign of life. Null: it did. */
     storeFault: () => d.heartbeat.fault,
   };
-  return { members, repairer, tender, delays };
+  return { members, repairer, tender, delays, cancellations };
+}
+
+interface Workers {
+  catchUps: CatchUps;
+  tender: Tender;
+  delays: DelayMonitor;
+  cancellations: CancellationCleaner;
 }
 
 /** What routes ask of the delivery side. `extra` writes (audit rows) join the command's commit. */
-function deliveriesOf(d: Pipeline, catchUps: CatchUps, tender: Tender, delays: DelayMonitor) {
+function deliveriesOf(d: Pipeline, { catchUps, tender, delays, cancellations }: Workers) {
   /** Ending deliveries may end the endpoint's delay. */
   async function curing<T>(endpoint: EndpointId, ending: Promise<T>): Promise<T> {
     const result = await ending;
@@ -146,9 +156,9 @@ function deliveriesOf(d: Pipeline, catchUps: CatchUps, tender: Tender, delays: D
     wake: (endpoint: EndpointId) => d.flow.rateLimits.wake(endpoint),
     /** The same for the endpoints of a tenant whose `endpoint_max_per_second` has changed. */
     wakeTenant: (tenant: TenantRow) => d.flow.rateLimits.wakeTenant(tenant),
-    /** Ends what waits for an endpoint, each delivery with a dead row. */
+    /** Ends an endpoint's pending deliveries, each with a dead row. */
     cancel: (endpoint: EndpointId, choice: CancelChoice, extra?: Write[]) =>
-      curing(endpoint, cancel(endpoint, choice, d, extra)),
+      curing(endpoint, cancel(endpoint, choice, d, extra)).finally(() => cancellations.hasWork = true),
     /** What `cancel` would end now. Changes nothing. */
     previewCancel: (endpoint: EndpointId, choice: CancelChoice, limit?: number) =>
       previewCancel(endpoint, choice, d, limit),

@@ -5,10 +5,10 @@ import { auditWrites } from "../../actors/audit/write.ts";
 import { throttledUntil } from "../../actors/delivery/endpoints/throttle.ts";
 import * as z from "zod";
 import { MAX_NAMED_EVENTS } from "../../actors/delivery/resend/limits.ts";
-import { seenBy } from "../../actors/delivery/resend/select/sendable.ts";
-import { keysOfIds } from "../../lib/store/events/event_ids.ts";
-import { readRows } from "../../lib/store/events/event_store.ts";
-import { idOfKey } from "../../lib/ids.ts";
+import { auditedParts, choiceOf } from "../../actors/delivery/cancel/audited_selection.ts";
+import type { Cancelled } from "../../actors/delivery/cancel/count.ts";
+import type { Write } from "../../lib/store/kv.ts";
+import type { FieldChange } from "../../lib/store/rows/audit.ts";
 import { invalidRequest } from "../../lib/errors.ts";
 import { givenId } from "../../lib/json/id_schemas.ts";
 import { attemptStatus } from "../../lib/store/rows/attempts.ts";
@@ -132,9 +132,13 @@ const cancelBody = selectionBody.safeExtend({
 });
 const cancelled = z.object({
   count: z.int().meta({ description: "Deliveries that were cancelled, or would be." }),
-  under_way: z.int().meta({ description: "Matching deliveries that are in flight. They are not cancelled." }),
+  under_way: z.int().meta({
+    description:
+      "Further matching deliveries, whose request may be in flight. Such a request may still arrive, but no other one starts.",
+  }),
   exact: z.boolean().optional().meta({
-    description: "False: a dry run stopped at `count_limit`. Otherwise absent.",
+    description:
+      "False: the counts are lower bounds, because a dry run stopped at `count_limit`, or many events are not yet matched to their endpoints. Otherwise absent.",
   }),
   warnings: selectorWarnings,
 });
@@ -142,13 +146,23 @@ const cancelled = z.object({
 export type AuditDeps = Uses<"kv" | "now" | "ids">;
 
 /** The audit row of what somebody did with an endpoint's deliveries. */
-export async function audit(
+export function audit(
   services: AuditDeps,
   action: string,
   row: EndpointRow,
   by: KeyRow,
   selection: AuditedSelection = {},
-) {
+): Promise<Write[]> {
+  return auditChanges(services, action, row, by, selectionChanges(selection));
+}
+
+async function auditChanges(
+  services: AuditDeps,
+  action: string,
+  row: EndpointRow,
+  by: KeyRow,
+  changes: FieldChange[],
+): Promise<Write[]> {
   const partner = await partnerOfEndpoint(services.kv, row);
   return auditWrites(services, {
     action,
@@ -156,7 +170,7 @@ export async function audit(
     tenant: row.tenant_id,
     partner,
     subject: row.id,
-    changes: selectionChanges(selection),
+    changes,
   });
 }
 
@@ -282,19 +296,25 @@ export const deliveryRoutes: Route<Needs>[] = [
         );
         return count + under_way;
       });
-      const { event_ids: ids, ...selection } = body, { kv, deliveries } = services;
-      const keys = ids &&
-        new Set(await keysOfIds(kv, ids, scopeOfEndpoint(endpoint), seenBy({ row: endpoint })));
-      const choice = { ...selection, keys }, warnings = ids ? await eventIdWarnings(kv, endpoint, ids) : [];
+      const { kv, deliveries } = services, choice = await choiceOf(kv, endpoint, body);
+      const warnings = body.event_ids ? await eventIdWarnings(kv, endpoint, body.event_ids) : [];
       const preview = dry_run && await deliveries.previewCancel(webhook_id, choice, count_limit);
       if (preview) return { body: withWarnings(preview, warnings) };
-      // The log holds no producer's ids, and an entry without any id would say that everything was cancelled.
-      const event_ids = keys &&
-        Array.from(await readRows(kv, [...keys]), ([at, { id }]) => id ?? idOfKey(at));
-      const extra = event_ids?.length === 0
-        ? []
-        : await audit(services, "webhook.deliveries_cancelled", endpoint, key, { ...selection, event_ids });
-      return { body: withWarnings(await deliveries.cancel(webhook_id, choice, extra), warnings) };
+      const total: Cancelled = { count: 0, under_way: 0 };
+      for (const part of await auditedParts(kv, choice)) {
+        const extra = await auditChanges(
+          services,
+          "webhook.deliveries_cancelled",
+          endpoint,
+          key,
+          part.changes,
+        );
+        const { count, under_way, exact } = await deliveries.cancel(webhook_id, part.choice, extra);
+        total.count += count;
+        total.under_way += under_way;
+        if (exact === false) total.exact = exact;
+      }
+      return { body: withWarnings(total, warnings) };
     },
   }),
   route({

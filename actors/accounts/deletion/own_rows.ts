@@ -15,6 +15,7 @@ import type { KvKey, Prefix } from "../../../lib/store/key.ts";
 import type { Kv, KvEntry } from "../../../lib/store/kv.ts";
 import { alertKeys } from "../../../lib/store/rows/alerts.ts";
 import { attemptKeys } from "../../../lib/store/rows/attempts.ts";
+import { cancellationKeys } from "../../../lib/store/rows/cancellations.ts";
 import { catchUpKeys } from "../../../lib/store/rows/catch_up.ts";
 import { consoleKeys } from "../../../lib/store/rows/console.ts";
 import { duplicateKeys } from "../../../lib/store/rows/duplicates.ts";
@@ -146,6 +147,7 @@ async function* endpointRows(kv: Kv, endpoint: EndpointId): Pages {
   ];
   const families = [
     catchUpKeys.allOf,
+    cancellationKeys.cancellationsOf,
     resolvedKeys.begunOf,
     recoveryKeys.runningOf,
     recoveryKeys.recoveriesOf,

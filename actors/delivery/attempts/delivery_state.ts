@@ -9,7 +9,7 @@ import { SECOND_MS } from "../../../lib/limits.ts";
 import { after, type Key } from "../../../lib/store/key.ts";
 import { type Check, getAll, type Kv, type KvEntryMaybe, MAX_GET_MANY_KEYS } from "../../../lib/store/kv.ts";
 import { attemptKeys, type DeliveryState } from "../../../lib/store/rows/attempts.ts";
-import { KEEP_OFF_MS } from "../../../lib/store/rows/jobs.ts";
+import { type DeliverItem, KEEP_OFF_MS } from "../../../lib/store/rows/jobs.ts";
 import { recoveryKeys } from "../../../lib/store/rows/recoveries.ts";
 import type { Delivery, Recorded, StateRead } from "../model/delivery.ts";
 import { stateAfter } from "./attempt_store.ts";
@@ -95,8 +95,14 @@ export function isNamedByEvent({ delivery, at }: Recorded): boolean {
 }
 
 /** Whether its attempt is on record already, and its retry with it, or a replay has begun since. */
-export const isSuperseded = ({ item, state }: Delivery): boolean =>
+export const isSuperseded = (
+  { item, state }: Pick<Delivery, "state"> & { item: Pick<DeliverItem, "attempt" | "first"> },
+): boolean =>
   state !== null && state.row !== null && (item.attempt <= state.row.attempt || item.first < state.row.first);
+
+/** Whether a resend has followed its cancellation before the first attempt of its run. Both runs have the same numbers. */
+export const isResentSince = ({ item, state }: Delivery): boolean =>
+  (item.after_cancellation ?? 0) < (state?.row?.after_cancellation ?? 0);
 
 /** Whether the state row tells of no attempt. It may be there all the same, opened by a replay. */
 export const hasNoAttempt = (row: DeliveryState | null): boolean => row === null || row.attempt === 0;

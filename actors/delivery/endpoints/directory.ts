@@ -19,13 +19,14 @@ import { Cache, MAX_ENTRIES } from "../../../lib/runtime/cache.ts";
 import { CACHE_BYTES, capacityOf, fitted, isMemoryTight, type MemoryDeps } from "../../../lib/memory.ts";
 import { sameForEndpoints, withPolicy } from "../model/endpoint_policy.ts";
 import type { Target } from "../model/target.ts";
+import { CancellationCache } from "./cancellation_cache.ts";
 import { joinTargets } from "./join_targets.ts";
 import { namedBetween } from "./revision.ts";
 import { rowBytes } from "./row_bytes.ts";
 import { skipDamaged } from "../../../lib/store/damage/damaged_row.ts";
 
 /** Another isolate's change is seen this much later at the most; a change made in this isolate at once. */
-const FRESH_MS = 50;
+export const FRESH_MS = 50;
 /** Asked again in the background this long before that, so that no attempt waits for that read. */
 const RENEW_MS = 35;
 const MAX_KEPT = 10_000;
@@ -86,6 +87,7 @@ export function makeDirectory(deps: MemoryDeps & { kv: Kv; now(): number; clock(
   const lastIds = makeLru<ScopeName, EndpointId[]>(fitted(MAX_KEPT, deps));
   const withFilters = makeLru<EndpointId, KeptRow>(fitted(MAX_KEPT, deps));
   const single = cacheOf<EndpointId, Target | null>((target) => target === null ? 0 : rowBytes(target.row));
+  const cancellations = new CancellationCache(deps);
   // In a new generation the order gate, too, reads its lines again (Q1).
   kv.onFailover?.(invalidate);
 
@@ -198,9 +200,17 @@ export function makeDirectory(deps: MemoryDeps & { kv: Kv; now(): number; clock(
     const holder = scope.level === "partner" ? scope.partner : tenant?.partner_id ?? null;
     const suspended = await isSuspended(holder);
     const common = { tenantUpdatedAt: tenant?.updated_at, partner: holder, suspended, ...loaded };
-    return rows.flatMap((found) =>
+    const targets = rows.flatMap((found): Target[] =>
       found.value === null ? [] : [{ row: kept(found, tenant?.policy), ...common }]
     );
+    return targets.some(hasCancellations) ? await Promise.all(targets.map(withCancellations)) : targets;
+  }
+
+  const hasCancellations = ({ row }: Target): boolean => (row.cancellations?.stored ?? 0) > 0;
+
+  function withCancellations(target: Target): Target | Promise<Target> {
+    if (!hasCancellations(target)) return target;
+    return cancellations.of(target.row).then((cancellations) => ({ ...target, cancellations }));
   }
 
   /** A row with a filter stays one object while it is in use and unchanged, so that its filter is compiled once. */
@@ -223,13 +233,13 @@ export function makeDirectory(deps: MemoryDeps & { kv: Kv; now(): number; clock(
       const tenant = await tenantOf(row.tenant_id), partner = row.partner_id ?? tenant?.partner_id ?? null;
       // The endpoints of a deleted tenant are deleted at once, although their rows go later (D2).
       if (row.tenant_id !== null && tenant === null) row.deleted_at ??= now();
-      return {
+      return withCancellations({
         row: withPolicy(row, tenant?.policy),
         tenantUpdatedAt: tenant?.updated_at,
         partner,
         suspended: await isSuspended(partner),
         ...loaded,
-      };
+      });
     });
   }
 

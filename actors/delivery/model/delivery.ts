@@ -207,6 +207,10 @@ export function openClaim<J extends Job>(claim: Claim<J>, takenAt: number): Open
   };
 }
 
+/** Whether it is to end without a request, by the mark of its job or by a stored cancellation. */
+export const isCancelled = ({ claim: { job }, target, item }: Delivery): boolean =>
+  job.kind === "deliver" && job.cancelled === true || (target.cancellations?.selects(item) ?? false);
+
 /** The result of a delivery that has waited past its event's replay window (R1). */
 export const expired = (delivery: Delivery, at: number): Result => ({
   kind: "dead",

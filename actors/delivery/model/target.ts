@@ -1,5 +1,6 @@
 /** The target of a delivery: an endpoint, with the state of its partner. */
 import type { EndpointId, PartnerId } from "../../../lib/ids.ts";
+import type { Cancellations } from "./cancellations.ts";
 import type { EffectiveEndpoint } from "./endpoint_policy.ts";
 
 /** An endpoint as the pipeline sees it. */
@@ -10,6 +11,8 @@ export interface Target {
   /** The partner whose suspension stops its deliveries: its own, or its tenant's. */
   partner: PartnerId | null;
   suspended: boolean;
+  /** Absent: none is stored. */
+  cancellations?: Cancellations;
   /** Which state of the directory it was read from. */
   generation: number;
   /** Of two reads of an endpoint, the one with the lower number may lack a change or a throttle. */

@@ -13,7 +13,7 @@ import { getAll, type Kv } from "../../../lib/store/kv.ts";
 import { type LineRow, orderKeys } from "../../../lib/store/rows/order.ts";
 import { orderOf } from "../../../lib/store/orders.ts";
 import { fitted, type MemoryDeps } from "../../../lib/memory.ts";
-import type { Delivery, OpenClaim, OpenLine, Result } from "../model/delivery.ts";
+import { type Delivery, isCancelled, type OpenClaim, type OpenLine, type Result } from "../model/delivery.ts";
 import type { MemoryBudget } from "../scheduling/memory_budget.ts";
 import { inLine, isLive, isOut, lineName, lineOf, outOfLine, seqOf } from "./line.ts";
 import { firstUnseen } from "./seen.ts";
@@ -88,7 +88,7 @@ export class Gate {
 
   enter(delivery: Delivery): void {
     const line = delivery.line!, { job } = delivery.claim;
-    if (job.kind === "deliver" && job.cancelled || isNext(delivery)) return this.d.pass(delivery);
+    if (isCancelled(delivery) || isNext(delivery)) return this.d.pass(delivery);
     const { waiting } = line;
     if (job.kind === "deliver" || seqOf(delivery) < firstUnseen(line.row!)) {
       return this.d.record({ kind: "behind", delivery });

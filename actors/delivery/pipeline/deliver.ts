@@ -10,10 +10,10 @@ import { catchUpKeys } from "../../../lib/store/rows/catch_up.ts";
 import { type DeliverJob, isUrgent, JOB_RETRY_MS } from "../../../lib/store/rows/jobs.ts";
 import { deadlineMsOf } from "../attempts/attempt_rules.ts";
 import type { Exchanges } from "../attempts/responses/exchange_store.ts";
-import { fillStates, isSuperseded } from "../attempts/delivery_state.ts";
+import { fillStates, isSuperseded, NO_STATE } from "../attempts/delivery_state.ts";
 import { isEarly, isProbe, withoutForward } from "../attempts/early_retries.ts";
 import { mayReuseConnection } from "../attempts/excused_attempts.ts";
-import { type Delivery, expired, type OpenClaim, type Result } from "../model/delivery.ts";
+import { type Delivery, expired, isCancelled, type OpenClaim, type Result } from "../model/delivery.ts";
 import { isErased, isOutdated, leaveOutDeleted } from "../matching/erased_events.ts";
 import { heldBy, type Target } from "../model/target.ts";
 import { isSlow } from "../scheduling/rate_limits/lane_rate.ts";
@@ -84,13 +84,20 @@ function isOver(delivery: Delivery): boolean {
  */
 export function resultWithoutTurn(delivery: Delivery, now: number): Result | null {
   const { claim: { job }, target: { row }, event } = delivery;
+  if (isCancelled(delivery)) return cancelled(delivery, now);
   const missed = job.kind === "fanout" && !row.enabled;
-  const cancelled = job.kind === "deliver" && job.cancelled === true;
   const gone = event === null && row.enabled;
-  if (!missed && !cancelled && !gone) return null;
+  if (!missed && !gone) return null;
   if (isOver(delivery)) return { kind: "nothing", delivery };
-  if (missed) return { kind: "missed", delivery };
-  return { kind: "dead", delivery, error: event === null ? "event_unavailable" : "cancelled", at: now };
+  return missed
+    ? { kind: "missed", delivery }
+    : { kind: "dead", delivery, error: "event_unavailable", at: now };
+}
+
+function cancelled(delivery: Delivery, at: number): Result {
+  if (isOver(delivery)) return { kind: "nothing", delivery };
+  delivery.state ??= NO_STATE; // so that its record finds a resend which has followed the cancellation
+  return { kind: "dead", delivery, error: delivery.event === null ? "event_unavailable" : "cancelled", at };
 }
 
 /** Whether what was brought forward returns to its due time: the endpoint fails again, or is disabled. */
@@ -112,6 +119,7 @@ export async function resultWithoutRequest(
   limits: RequestLimits,
 ): Promise<Result | null> {
   const { target, event } = delivery;
+  if (isCancelled(delivery)) return cancelled(delivery, d.now());
   if (isOver(delivery)) return { kind: "nothing", delivery };
   if (isEarly(delivery.item, d.now()) && (limits.isHopeless(delivery) || await isCatchUpOff(delivery, d))) {
     delivery.item = withoutForward(delivery.item);
@@ -175,6 +183,7 @@ export async function attempt(delivery: Delivery, d: DeliverDeps, limits: Reques
   }
   const wanted = async (now: Target) => {
     if (mayBeLost() || !now.row.enabled || heldBy(now) !== null) return false;
+    if (now.cancellations?.selects(delivery.item)) return false;
     if (isOutdated(delivery, now) && await isErased(delivery, now, d.kv)) return false;
     return !isThrottled(now) && !hasUnsubscribed(now, delivery.event!);
   };

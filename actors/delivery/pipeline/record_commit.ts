@@ -14,6 +14,7 @@ import { recoveryKeys } from "../../../lib/store/rows/recoveries.ts";
 import { attemptRow } from "../attempts/attempt_row.ts";
 import {
   isNamedByEvent,
+  isResentSince,
   isSuperseded,
   onlyReplaysInterfere,
   recordChecks,
@@ -246,6 +247,7 @@ export class RecordCommit {
       this.#dropped(delivery);
       return null;
     }
+    if (result.kind === "dead" && result.error === "cancelled" && isResentSince(delivery)) return null;
     const name = `${endpoint} ${item.event}`;
     if (this.#deliveries.has(name)) return null; // D1: two jobs for one delivery ended together, and the first result stands
     this.#deliveries.add(name);

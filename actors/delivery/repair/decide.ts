@@ -11,6 +11,7 @@ import { tenantKeys } from "../../../lib/store/rows/tenants.ts";
 import { attemptsIn, readAttempts } from "../attempts/attempt_store.ts";
 import { withoutForward } from "../attempts/early_retries.ts";
 import { ofDeletedOwners } from "../matching/erased_events.ts";
+import { afterCancellations } from "../model/cancellations.ts";
 import { EndpointHistory } from "./endpoint_history.ts";
 import type { Pace } from "./pace.ts";
 import type { Doubt } from "./report.ts";
@@ -91,17 +92,24 @@ async function nextAttempt(
       if (oldest === undefined || ulidTime(oldest.event) > event.at) return "retention";
     }
   }
-  // A cancel reaches only what has left its Fanout job. A skip or a recovery may open a run just to cancel it.
-  if (
-    position !== "unseen" && history.mayHaveCancelled(last?.created_at ?? event.at, isReplay && !hasPlace)
-  ) {
-    return "cancelled";
-  }
+  // A skip or a recovery may open a run just to cancel it.
+  if (history.mayHaveCancelled(last?.created_at ?? event.at, isReplay && !hasPlace)) return "cancelled";
   if (hasPlace) return withoutForward(position.item);
   if (isReplay && !suspect.matches) return "rules_changed";
   const first = state?.first ?? 1;
   const { key, id, type, low } = event;
-  const item = { event: key, id, type, attempt: first, first, replay: isReplay, ...low && { low } };
+  // No cancellation has followed its last attempt, so a resend has followed them all.
+  const resent = first > 1 && afterCancellations(suspect.target.row);
+  const item = {
+    event: key,
+    id,
+    type,
+    attempt: first,
+    first,
+    replay: isReplay,
+    ...low && { low },
+    ...resent,
+  };
   if (state === null || isReplay) return item;
   return last === null ? "retention" : retryAfter(last, item);
 }

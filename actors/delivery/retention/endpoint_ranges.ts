@@ -8,6 +8,7 @@ import { after, type Key, type KvKey, type Prefix, within } from "../../../lib/s
 import { getAll, type Kv, type KvListSelector } from "../../../lib/store/kv.ts";
 import { orderOf } from "../../../lib/store/orders.ts";
 import { attemptKeys, type DeliveryState } from "../../../lib/store/rows/attempts.ts";
+import { cancellationKeys } from "../../../lib/store/rows/cancellations.ts";
 import { catchUpKeys } from "../../../lib/store/rows/catch_up.ts";
 import { endpointKeys, type EndpointRow, scopeOfEndpoint } from "../../../lib/store/rows/endpoints.ts";
 import { orderKeys } from "../../../lib/store/rows/order.ts";
@@ -172,6 +173,7 @@ async function deleted(d: RangeDeps, { endpoint, windowMs }: RetainedEndpoint): 
     recoveryKeys.supersededOf,
     recoveryKeys.recoveriesOf,
     catchUpKeys.allOf,
+    cancellationKeys.cancellationsOf,
     attemptKeys.exchangesOf,
     attemptKeys.pastUrlsOf,
     orderKeys.linesOf,

@@ -80,5 +80,5 @@ async function targetsOf(line: Line): Promise<Map<string, readonly string[] | un
 function describe({ webhook_id, count, under_way, exact }: Json, isDryRun: boolean): string {
   const verb = `${isDryRun ? "would cancel" : "cancelled"}${exact === false ? " at least" : ""}`;
   return `${webhook_id}: ${verb} ${count} ${count === 1 ? "delivery" : "deliveries"}` +
-    (under_way > 0 ? `; ${under_way} under way cannot be cancelled` : "");
+    (under_way > 0 ? `; ${under_way} under way may still arrive, but will not be retried` : "");
 }

@@ -76,6 +76,7 @@ const REMOVED: Record<string, Shape> = {
   place: object({ state: string, item }),
   orders: object(),
   catch_up: object(),
+  cancellation: object({ number, made: string }),
   recovery: object({ id: string, endpoint: string }),
   recovery_page: arrayOf(string),
   replay_run: object({ created_at: number }),

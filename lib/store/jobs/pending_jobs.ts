@@ -152,11 +152,12 @@ export const shardedJobs = (kv: Kv): JobRange =>
  * The rows that may be the Fanout job of an event that occurred at `since` or later, Unix ms. A job is not due before
  * its events, and stays at their time until it is claimed. The shards take turns, so that job comes early.
  */
-export const fanoutJobsSince = (d: PendingDeps, since: number): JobRange =>
+export const fanoutJobsSince = (d: PendingDeps, since: number, page: number = PAGE): JobRange =>
   inTurns(
     d.kv,
     Array.from({ length: d.jobs.shards }, (_, shard) => jobKeys.jobsOfShard(shard)),
     since - SKEW_MS,
+    Math.min(page, PAGE),
   );
 
 /** The same for the Deliver jobs in an endpoint's queues. */

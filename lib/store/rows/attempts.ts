@@ -175,6 +175,8 @@ export const deliveryState = z.object({
   dead: z.boolean(),
   /** It was cancelled or skipped, its event is gone or lacks its form, or it was a test: no recovery sends it. */
   final: z.literal(true).optional(),
+  /** That of the newest run's item, until the run's first attempt is recorded. */
+  after_cancellation: z.int().positive().optional(),
   ids: z.array(id<AttemptId>()),
 });
 export type DeliveryState = z.infer<typeof deliveryState>;

@@ -109,6 +109,8 @@ export const deliverItem = z.object({
   resent: z.literal(true).optional(),
   /** Its event has `priority: "low"`. Earlier releases ignore it, and send the delivery in its turn. */
   low: z.literal(true).optional(),
+  /** A person has resent it after the cancellation with this number, so only later ones select it. Earlier releases ignore it. */
+  after_cancellation: z.int().positive().optional(),
   line: inLine.optional(),
   backoff: backoff.optional(),
   /** The `until` of the catch-up that has brought it forward. */

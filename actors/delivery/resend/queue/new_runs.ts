@@ -9,12 +9,14 @@ import { deliverWrites } from "../../../../lib/store/jobs/jobs.ts";
 import { type Check, setRow, type Write } from "../../../../lib/store/kv.ts";
 import { orderOf } from "../../../../lib/store/orders.ts";
 import { attemptKeys, type DeliveryState } from "../../../../lib/store/rows/attempts.ts";
+import type { EndpointRow } from "../../../../lib/store/rows/endpoints.ts";
 import { type DeliverItem, KEEP_OFF_MS, MAX_ITEMS_PER_JOB } from "../../../../lib/store/rows/jobs.ts";
 import type { PlaceRow } from "../../../../lib/store/rows/order.ts";
 import { recoveryKeys } from "../../../../lib/store/rows/recoveries.ts";
 import { longestAttemptMs } from "../../attempts/attempt_rules.ts";
 import { hasNoAttempt, stateChecks } from "../../attempts/delivery_state.ts";
 import { stageWrites } from "../../attempts/failure_index.ts";
+import { afterCancellations } from "../../model/cancellations.ts";
 import type { StateRead } from "../../model/delivery.ts";
 import type { Target } from "../../model/target.ts";
 import { editsOf, type LineDeps, unitOf } from "../../order/changes.ts";
@@ -51,7 +53,8 @@ export function takeCommit<T extends NewRun>({ row }: Target, runs: T[], maxChec
   let count = 0, writes = 0;
   for (const run of isOrdered ? runs.slice(0, MAX_ORDERED_PER_COMMIT) : runs) {
     const before = run.state.row;
-    writes += stateWrites(row.id, itemOf(run), before).length + Number(before !== null && retryWaits(before));
+    writes += stateWrites(row.id, itemOf(row, run), before).length +
+      Number(before !== null && retryWaits(before));
     for (const check of checksOf(row.id, run)) names.add(checkName(check));
     if (isOrdered) names.add(`line ${run.event.kind} ${run.event.tenant} ${run.event.owner}`);
     if (names.size > maxChecks || writes > MAX_STATE_WRITES) break;
@@ -85,7 +88,7 @@ export async function newRuns(target: Target, batch: readonly NewRun[], d: Queue
     // What is still with its Fanout job is taken from it, for it may have been sent before the events that are replayed with it.
     const unseen = line !== undefined && !isSeen(edit!.row, line.seq);
     if (unseen && !edit!.see(line.seq)) continue; // far from its turn: its fan-out will send it
-    const place = line && await edit!.place(line.seq), item = itemOf(run);
+    const place = line && await edit!.place(line.seq), item = itemOf(target.row, run);
     for (const check of checksOf(endpoint, run)) checks.set(checkName(check), check);
     writes.push(...stateWrites(endpoint, item, row));
     if (row !== null && retryWaits(row) && place?.state !== "waits") {
@@ -123,7 +126,10 @@ export async function newRuns(target: Target, batch: readonly NewRun[], d: Queue
   return { checks: [...checks.values(), ...ofLines.checks], writes };
 }
 
-function itemOf({ event: { key, id, type, low }, state, bytes, urgent }: NewRun): DeliverItem {
+function itemOf(
+  endpoint: EndpointRow,
+  { event: { key, id, type, low }, state, bytes, urgent }: NewRun,
+): DeliverItem {
   const first = (state.row?.attempt ?? 0) + 1;
   return {
     event: key,
@@ -132,6 +138,7 @@ function itemOf({ event: { key, id, type, low }, state, bytes, urgent }: NewRun)
     attempt: first,
     first,
     replay: true,
+    ...afterCancellations(endpoint),
     ...bytes && { bytes },
     ...urgent && { urgent },
     ...low && { low },
@@ -141,10 +148,14 @@ function itemOf({ event: { key, id, type, low }, state, bytes, urgent }: NewRun)
 /** The delivery's state once its run is open. It is no longer missed, which one that has succeeded never is. */
 function stateWrites(
   endpoint: EndpointId,
-  { event, first }: DeliverItem,
+  { event, first, after_cancellation }: DeliverItem,
   before: DeliveryState | null,
 ): Write[] {
-  const opened = { ...before ?? { status: null, attempt: 0, succeeded: false, dead: false, ids: [] }, first };
+  const opened = {
+    ...before ?? { status: null, attempt: 0, succeeded: false, dead: false, ids: [] },
+    first,
+    ...after_cancellation && { after_cancellation },
+  };
   const writes = [
     setRow(attemptKeys.deliveryState(endpoint, event), opened),
     ...stageWrites(endpoint, event, before, opened),

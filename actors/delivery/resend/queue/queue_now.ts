@@ -48,7 +48,9 @@ export async function queueNow(
 ): Promise<void> {
   let runs: Run[] = [...found];
   if (isSingle && runs.length === 1) {
-    runs = await moveAhead(target, runs[0]!, d) ? [] : [{ ...runs[0]!, urgent: true }];
+    runs = !isCancelled(target, runs[0]!) && await moveAhead(target, runs[0]!, d)
+      ? []
+      : [{ ...runs[0]!, urgent: true }];
   }
   if (onlyIdle) runs = await idleOf(target, runs, d);
   const endpoint = target.row.id,
@@ -105,10 +107,15 @@ async function moveAhead({ row }: Target, { event, state }: NewRun, d: QueueDeps
   return await makeUrgentInLine(row, event, d) || await makeUrgent(row.id, event.key, state.row, d);
 }
 
+/** Whether a job that still has the delivery would end it as cancelled. */
+const isCancelled = ({ cancellations }: Target, { event: { key, type }, state: { row } }: Run): boolean =>
+  cancellations?.selects({ event: key, type, after_cancellation: row?.after_cancellation }) ?? false;
+
 /** The deliveries that no job is about to send. A job that is a dead letter sends nothing. */
 async function idleOf(target: Target, wanted: Run[], d: QueueDeps): Promise<Run[]> {
   const busy = new Set<Run>();
   for (const one of wanted) {
+    if (isCancelled(target, one)) continue;
     if (isQueued(one) || isRetryDue(one, d.now()) && !(one.urgent && await isHeldUp(target, one, d))) {
       busy.add(one);
     }

@@ -35,7 +35,7 @@ export const CountButton = ({ c, isPartial }: { c: ConsoleContext; isPartial: bo
 
 const LABELS = { status: "Status", types: "Event type", since: "From", until: "To", event_ids: "Event IDs" };
 
-type Result = Resent & { warnings?: FieldError[] };
+type Result = Resent & { under_way?: number; warnings?: FieldError[] };
 
 interface Action {
   name: "resend" | "cancel";
@@ -102,9 +102,14 @@ export const cancelDialog = (c: ConsoleContext): Promise<View> =>
     route: "POST /v1/webhooks/{webhook_id}/cancellations",
     body: (choice, countedAt) => filterOf(choice, countedAt, true),
     async preview(_endpoint, _choice, dryRun) {
-      const counted = await dryRun("undelivered");
-      const above = <p>Pending and retrying events will not be sent. You can resend them later.</p>;
-      return { counted, above, isPossible: mayHaveEvents(counted) };
+      const counted = await dryRun("undelivered"), isUnderWay = (counted?.under_way ?? 0) > 0;
+      const above = (
+        <p>
+          Pending and retrying events will not be sent. You can resend them later.
+          {isUnderWay && " Requests that are under way may still arrive, but will not be retried."}
+        </p>
+      );
+      return { counted, above, isPossible: isUnderWay || mayHaveEvents(counted) };
     },
   });
 

@@ -133,7 +133,7 @@ Deno.test("cancel: what waits ends dead as cancelled, as chosen by type and time
     assert.equal((await attempts(w, id)).filter((row) => row.status === "succeeded").length, 3);
   }));
 
-Deno.test("cancel: a delivery that begins meanwhile keeps no other one from being cancelled", () =>
+Deno.test("cancel: a row that changes meanwhile is cancelled with the others", () =>
   world(async (w) => {
     const tenant = await w.tenant(), { id } = await w.endpoint(tenant, URL);
     w.net.at(URL, 500);
@@ -147,9 +147,9 @@ Deno.test("cancel: a delivery that begins meanwhile keeps no other one from bein
       w.first.kv.beforeCommit = null;
       await w.store.set(rows[2]!.key, rows[2]!.value);
     };
-    assert.deepEqual(await w.done(w.first.system.deliveries.cancel(id, {})), { count: 4, under_way: 1 });
+    assert.deepEqual(await w.done(w.first.system.deliveries.cancel(id, {})), { count: 5, under_way: 0 });
     await w.settle();
-    assert.equal((await attempts(w, id)).filter((row) => row.error === "cancelled").length, 4);
+    assert.equal((await attempts(w, id)).filter((row) => row.error === "cancelled").length, 5);
   }));
 
 Deno.test("cancel: it reads the rows of its endpoint's part alone, and finds what a suspended partner holds", () =>

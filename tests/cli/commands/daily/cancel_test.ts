@@ -54,5 +54,8 @@ Deno.test("cancel: an event that is being sent gives exit code 1", () =>
     const [event] = await w.append(e.tenant);
     await w.advance(5 * SECOND_MS);
     const { code, out } = await cli.run(`cancel ${event!.id}`);
-    assert.deepEqual([code, out], [1, `${e.id}: cancelled 0 deliveries; 1 under way cannot be cancelled\n`]);
+    assert.deepEqual([code, out], [
+      1,
+      `${e.id}: cancelled 0 deliveries; 1 under way may still arrive, but will not be retried\n`,
+    ]);
   }));
