@@ -8,7 +8,13 @@
  * steps. Each is safe to repeat and then commits its progress, so any instance resumes it after a crash.
  */
 import { createHmac } from "node:crypto";
-import { type EventKey, OWNER_KIND_NAMES, type OwnerKind, type TenantId } from "../../../lib/ids.ts";
+import {
+  type EventKey,
+  OWNER_KIND_NAMES,
+  type OwnerKind,
+  type TenantId,
+  ulidFloor,
+} from "../../../lib/ids.ts";
 import { SECOND_MS, VISIBILITY_MS } from "../../../lib/limits.ts";
 import { PAYLOAD_ERASURE_KEPT_MS } from "../../../lib/store/ends.ts";
 import { BUCKET_CHARS, rowsIn } from "../../../lib/store/events/blocks.ts";
@@ -64,18 +70,21 @@ export class Erasures {
   /**
    * Begins the erasure, and takes its first step.
    * @param auditOf rows for the commit that begins it
+   * @param before Unix ms. Events that occurred then or later are spared.
    * @throws ApiError 409 as `eraseEvent` does
    */
   async eraseOwner(
     tenant: TenantId,
     owner: string,
     auditOf: (id: PayloadErasureId) => Write[],
+    before?: number,
   ): Promise<PayloadErasureRow> {
     const { d } = this;
     // The sequence decides what came before the request, whatever the clocks of instances say.
     const sequence = (await d.kv.get(ownerKeys.ownerMeta({ kind: "custom", tenant, id: owner }))).value ?? 0;
     const newest = await rowsIn(d.kv, eventKeys.eventsOfTenant(tenant), { reverse: true }).next();
-    const end = newest.done || sequence === 0 ? "" : newest.value.position.slice(0, BUCKET_CHARS) + "~";
+    const last = newest.done || sequence === 0 ? "" : newest.value.position.slice(0, BUCKET_CHARS) + "~";
+    const end = before === undefined || last < ulidFloor(before) ? last : ulidFloor(before);
     const id = d.ids.next("payloadErasure"), key = erasureKeys.owner(tenant, id);
     const erasure = { id, tenant_id: tenant, events: 0, requested_at: d.now(), completed_at: null };
     // Not due yet, so that the chore leaves the first step to this request.
@@ -158,6 +167,7 @@ export class Erasures {
     const { keys, position } = await this.#nextEvents(work, limits);
     const erased = await this.#erase(tenant, keys, { stopping, upTo: sequence, waiting: limits.waiting });
     if (stopping()) return null;
+    // Sequences may have holes, so the last one is only an upper bound of the owner's events.
     const found = work.found + erased, isEnd = position === null || found >= sequence;
     const isFirstPass = erasure.completed_at === null, now = d.now();
     const status = isFirstPass ? { ...erasure, events: found, completed_at: isEnd ? now : null } : erasure;
