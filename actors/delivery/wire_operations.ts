@@ -38,7 +38,13 @@ import { pause } from "../../lib/runtime/waits.ts";
 
 export type Operations = ReturnType<typeof wireOperations>;
 
+/** Whatever a person asks to be sent is refused here while deliveries are off, because it would only wait. */
+function demandDeliveriesOf({ deliveries }: Pipeline, action: string): void {
+  if (!deliveries) throw deliveriesOff(action);
+}
+
 export function wireOperations(d: Pipeline) {
+  const demandDeliveries = (action: string): void => demandDeliveriesOf(d, action);
   const endPause = (endpoint: EndpointId): void => d.flow.lanes.endPause(endpoint);
   const backlog: BacklogReader = new BacklogReader({ ...d, counted: (counted) => delays.see(counted) }),
     delays = new DelayMonitor({
@@ -48,8 +54,13 @@ export function wireOperations(d: Pipeline) {
       ownFaults: d.http.ownFaults,
       startedAt: d.now(),
     }),
-    recoveries = new Recoveries(d),
-    catchUps = new CatchUps({ ...d, endPause, hasBacklog: (endpoint) => d.flow.lanes.hasBacklog(endpoint) });
+    recoveries = new Recoveries({ ...d, demandDeliveries }),
+    catchUps = new CatchUps({
+      ...d,
+      demandDeliveries,
+      endPause,
+      hasBacklog: (endpoint) => d.flow.lanes.hasBacklog(endpoint),
+    });
   const cancellations = new CancellationCleaner(d);
   // A probe begins with its change, or when the endpoint is enabled, resumed or verified afterwards.
   d.watched.onWrite(endpointKeys.endpoints(), (write) => {
@@ -91,6 +102,7 @@ export function wireOperations(d: Pipeline) {
     /** Sends past events again. */
     resender: new Resender({
       ...d,
+      demandDeliveries,
       recoveries,
       catchUps,
       endPause,
@@ -132,14 +144,14 @@ function deliveriesOf(d: Pipeline, { catchUps, tender, delays, cancellations }: 
   return {
     /** Sends one test now, with the example if there is one, and returns the attempt. */
     async test(endpoint: EndpointId, extra?: Write[], example?: Example) {
-      if (!d.deliveries) throw deliveriesOff("send a test");
+      demandDeliveriesOf(d, "send a test");
       const tested = await testDelivery(endpoint, d, extra, example);
       if (tested.row.status === "succeeded") await catchUps.tested(endpoint, example?.type);
       return tested;
     },
     /** Sends a challenge of endpoint verification. Stores nothing. */
     async challenge(endpoint: EndpointId) {
-      if (!d.deliveries) throw deliveriesOff("verify the endpoint");
+      demandDeliveriesOf(d, "verify the endpoint");
       return await challengeEndpoint(endpoint, d);
     },
     /** Counts which of its scope's last events such an endpoint would receive. */

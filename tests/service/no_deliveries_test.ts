@@ -35,7 +35,7 @@ Deno.test("no deliveries: nothing leaves, the backlog stays as it is, and a norm
   const body = { url: `http://${address}/in`, events: ["*"], auth };
   const withToken = await expecting(201, api("POST", `/v1/tenants/${tenant}/webhooks`, body));
   const { event } = await expecting(201, api("POST", "/v1/events", { tenant, type: TYPE, data: { n: "1" } }));
-  await expecting(202, api("POST", `/v1/webhooks/${withToken.id}/replay`, { event_ids: [event.id] }));
+  await expecting(409, api("POST", `/v1/webhooks/${withToken.id}/replay`, { event_ids: [event.id] }));
   await expecting(
     200,
     api("POST", `/v1/webhooks/${id}/alert-recipients`, { addresses: ["ops@example.com"] }),
@@ -43,7 +43,7 @@ Deno.test("no deliveries: nothing leaves, the backlog stays as it is, and a norm
   const jobs = (): Promise<unknown[]> =>
     Array.fromAsync(copy.service.system.kv.list({ prefix: jobKeys.jobs() }));
   const backlog = await jobs();
-  assert.equal(backlog.length, 2);
+  assert.equal(backlog.length, 1);
 
   await copy.restart();
   await copy.service.sweep();

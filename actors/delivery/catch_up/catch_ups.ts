@@ -23,6 +23,8 @@ import { type OutageProbeDeps, OutageProbes } from "./outage_probe.ts";
 import { resolveFailing } from "../endpoints/resolved_incidents.ts";
 
 export interface CatchUpsDeps extends OutageProbeDeps {
+  /** @throws ApiError 409 with deliveries off */
+  demandDeliveries(action: string): void;
   /** Instances that live on the store. */
   instances(): number;
   /** The receiver may be well again, so its lane sends without waiting for its pause. */
@@ -73,9 +75,10 @@ export class CatchUps {
 
   /**
    * "Retry now": begins a catch-up of all that waits for a retry, and returns. `extra` rows (audit) ride along.
-   * @throws ApiError 404; 409 for an endpoint that gets no requests.
+   * @throws ApiError 404; 409 for an endpoint that gets no requests, or with deliveries off.
    */
   async retryNow(endpoint: EndpointId, extra: Write[] = []): Promise<void> {
+    this.d.demandDeliveries("retry now");
     await this.d.directory.refresh();
     const target = await this.d.directory.endpoint(endpoint);
     if (target === null || target.row.deleted_at !== null) throw notFound("webhook");

@@ -41,6 +41,8 @@ import { seenBy } from "./select/sendable.ts";
 
 export interface ResenderDeps extends StepDeps {
   recoveries: Recoveries;
+  /** @throws ApiError 409 with deliveries off */
+  demandDeliveries(action: string): void;
   catchUps: Pick<CatchUps, "retryNow" | "resume">;
   /** The endpoint's lane sends without waiting for its pause. */
   endPause(endpoint: EndpointId): void;
@@ -95,7 +97,7 @@ export class Resender {
   /**
    * @param audit joins the first commit
    * @param limit bounds the count, not what is sent
-   * @throws ApiError 404; 409 for a disabled endpoint; 400 if the ids name too many events
+   * @throws ApiError 404; 409 for a disabled endpoint, or with deliveries off; 400 if the ids name too many events
    */
   async resend(
     endpoint: EndpointId,
@@ -104,6 +106,7 @@ export class Resender {
     limit: number = MAX_COUNTED,
     isTracked = false,
   ): Promise<Resent> {
+    this.d.demandDeliveries("resend");
     const { d } = this, target = await targetOf(endpoint, d), extra = [...audit];
     if (!target.row.enabled) {
       throw invalidState("Cannot resend: the endpoint is disabled.", "Enable it first.");
@@ -143,20 +146,21 @@ export class Resender {
 
   /**
    * Unlike a resend, a replay also queues what a job is about to send, takes a disabled endpoint, and lifts no throttle.
-   * @throws ApiError 404; 400 for too many events
+   * @throws ApiError 404; 409 with deliveries off; 400 for too many events
    */
   async replay(
     endpoint: EndpointId,
     request: ReplayRequest,
     extra: Write[] = [],
   ): Promise<{ queued: number }> {
+    this.d.demandDeliveries("replay");
     const { target, events } = await this.previewReplay(endpoint, request);
     const named = "keys" in request ? request.keys : "event_ids" in request ? request.event_ids : [];
     await queueNow(target, events, { isSingle: named.length === 1, onlyIdle: false, extra }, this.d);
     return { queued: events.length };
   }
 
-  /** What `replay` would queue. Changes nothing. @throws as `replay` does */
+  /** What `replay` would queue. Changes nothing. @throws ApiError 404; 400 for too many events */
   async previewReplay(
     endpoint: EndpointId,
     request: ReplayRequest,

@@ -32,6 +32,8 @@ import { FIRST_LOOK_MS, LAST_LOOK_MS } from "./window.ts";
 
 export interface RecoveriesDeps extends StepDeps {
   background: BackgroundRunner;
+  /** @throws ApiError 409 with deliveries off */
+  demandDeliveries(action: string): void;
   failed(what: string, error: unknown, about?: LogContext): void;
 }
 
@@ -84,7 +86,7 @@ export class Recoveries {
   /**
    * @param extra audit rows, which join its commit
    * @param count its events, if the caller has counted them
-   * @throws ApiError 404; 409 for a disabled endpoint, or with too many others
+   * @throws ApiError 404; 409 for a disabled endpoint, with too many others, or with deliveries off
    */
   async start(
     endpoint: EndpointId,
@@ -92,6 +94,7 @@ export class Recoveries {
     extra: Write[] = [],
     count?: number,
   ): Promise<RecoveryRow> {
+    this.d.demandDeliveries("start a recovery");
     const target = await targetOf(endpoint, this.d);
     if (!target.row.enabled) {
       throw invalidState("Cannot deliver what it missed: the endpoint is disabled.", "Enable it first.");
@@ -123,6 +126,7 @@ export class Recoveries {
     extra: Write[] = [],
   ): Promise<RecoveryRow> {
     const target = await targetOf(endpoint, this.d), { from, to } = CHANGES[what];
+    if (to === "running") this.d.demandDeliveries("resume this resend");
     const row = await change(this.d.committer, id, async () => {
       const { key, value: old, versionstamp } = await this.d.kv.get(recoveryKeys.recovery(endpoint, id));
       if (old === null) throw notFound("recovery");
