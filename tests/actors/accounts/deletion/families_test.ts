@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 const DECIDED = {
   "removed by actors/accounts/deletion/":
     `alert_history alert_notice alert_queue alert_recipients source source_activity source_named source_refusing
-    attempt audit audit_detail audit_endpoint built_in_use catch_up certificates day delayed dlq domain_name duplicates endpoint endpoint_count endpoint_deleted
+    attempt audit audit_detail audit_endpoint built_in_use cancellation catch_up certificates day delayed dlq domain_name duplicates endpoint endpoint_count endpoint_deleted
     endpoint_named endpoint_of erasing ev ev_alias ev_chunk ev_deleted ev_expiry ev_given ev_id ev_message ev_partner ev_pending ev_tenant
     event_type event_type_chunk exchange exchange_of given_up trouble health hour idem idem_chunk idem_part job job_wake key key_id key_of
     last_request line mail_address missed missing_forms notification notify notify_due notify_pref orders output past_url own owner_of owners pair
