@@ -4275,9 +4275,9 @@ export type WebhookCancel = {
 export type WebhookCancelAnswer = {
   /** Deliveries that were cancelled, or would be. */
   count: number;
-  /** Matching deliveries that are in flight. They are not cancelled. */
+  /** Further matching deliveries, whose request may be in flight. Such a request may still arrive, but no other one starts. */
   under_way: number;
-  /** False: a dry run stopped at `count_limit`. Otherwise absent. */
+  /** False: the counts are lower bounds, because a dry run stopped at `count_limit`, or many events are not yet matched to their endpoints. Otherwise absent. */
   exact?: boolean;
   /** Present when a part of the request selects nothing and is probably a mistake. */
   warnings?: Array<{
