@@ -77,6 +77,7 @@ const REMOVED: Record<string, Shape> = {
   orders: object(),
   sequence_hole: number,
   catch_up: object(),
+  cancellation: object({ number, made: string }),
   recovery: object({ id: string, endpoint: string }),
   recovery_page: arrayOf(string),
   replay_run: object({ created_at: number }),
