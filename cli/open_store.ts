@@ -9,8 +9,11 @@ import type { Line } from "./command.ts";
 import { refuseStoreConflict } from "./target_conflict.ts";
 
 /** @param path as in `PM_STORE` @throws OpenStoreError */
-export const openStore = (host: ProcessHost, path: string, { mustExist = false } = {}): Promise<OpenedStore> =>
-  openStoreIn(host.storage, path, { ...host, ids: realIds(host.now), mustExist });
+export const openStore = (
+  host: ProcessHost,
+  path: string,
+  { mustExist = false } = {},
+): Promise<OpenedStore> => openStoreIn(host.storage, path, { ...host, ids: realIds(host.now), mustExist });
 
 /** @throws ConfigError, or Refused if the env file and the shell name different stores */
 export function settingsOf(line: Line): ParsedConfig {

@@ -33,7 +33,11 @@ export interface Store {
 }
 
 /** Opens and migrates the configured store for a change, and closes it after `work`. @throws WrongSecretsError */
-export async function withStore<T>(line: Line, work: (store: Store) => Promise<T>, { mustExist = true } = {}): Promise<T> {
+export async function withStore<T>(
+  line: Line,
+  work: (store: Store) => Promise<T>,
+  { mustExist = true } = {},
+): Promise<T> {
   const parsed = settingsOf(line), { storage } = line.host;
   await announceStore(line, parsed.store);
   noteIgnoredParameters(line, parsed.store);

@@ -171,7 +171,9 @@ async function startMode(host: Host, parsed: ParsedConfig, options: ServiceOptio
     transport: config.httpTransport,
     egress_proxy: config.egress.proxy?.host,
   });
-  if (!parsed.pipeline.deliveries) log.warn("deliveries_off", { reason: "nothing_is_sent_and_no_outbox_is_read" });
+  if (!parsed.pipeline.deliveries) {
+    log.warn("deliveries_off", { reason: "nothing_is_sent_and_no_outbox_is_read" });
+  }
   if (descriptors !== null && descriptors.limit < descriptors.needed) {
     const { limit, needed, attempts, inbound } = descriptors;
     log.warn("open_files_limit_low", { limit, needed, max_attempts: attempts, max_connections: inbound });

@@ -17,5 +17,9 @@ export async function withLiveState(
   schema.onChange = () => liveState.reread();
   if (liveState.hold === null) return { ...foundation, liveState };
   log.error("store_held", { reason: liveState.hold.reason, fix: "run_store_promote" });
-  return { ...foundation, liveState, config: { ...config, pipeline: { ...config.pipeline, deliveries: false } } };
+  return {
+    ...foundation,
+    liveState,
+    config: { ...config, pipeline: { ...config.pipeline, deliveries: false } },
+  };
 }

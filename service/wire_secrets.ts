@@ -44,7 +44,9 @@ async function checkAndLog(foundation: Foundation): Promise<void> {
   }
 }
 
-async function removeTrialRemains({ host: { storage }, config, opened: { kv }, now, telemetry: { log } }: Foundation): Promise<void> {
+async function removeTrialRemains(
+  { host: { storage }, config, opened: { kv }, now, telemetry: { log } }: Foundation,
+): Promise<void> {
   const d = { kv, now, storage, ids: realIds(now), committer: makeCommitter(kv, { maxInFlight: 1 }) };
   for (const key_id of await revokeDevKeys(d)) log.warn("dev_key_revoked", { key_id });
   if (await removeGeneratedSecrets(d, config)) log.info("generated_secrets_removed");

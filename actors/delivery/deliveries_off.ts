@@ -50,7 +50,9 @@ export const withoutSending = (http: GuardedHttp): GuardedHttp => ({
 export const onlyWhileLive = (http: GuardedHttp, state: LiveState): GuardedHttp => ({
   ...http,
   send: (request) =>
-    state.numbering !== null && state.hold === null ? http.send(request) : state.isLive().then((isLive) =>
-      isLive ? http.send(request) : { outcome: { kind: "ours", reason: "store_held" }, durationMs: 0 }
-    ),
+    state.numbering !== null && state.hold === null
+      ? http.send(request)
+      : state.isLive().then((isLive) =>
+        isLive ? http.send(request) : { outcome: { kind: "ours", reason: "store_held" }, durationMs: 0 }
+      ),
 });

@@ -192,12 +192,18 @@ export function makeOutbox(deps: OutboxDeps) {
   async function turnOnto<T>(
     operation: Atomic,
     carried: Carried,
-    { owner, tenant, format, floor }: { owner: OwnerRef; tenant: TenantRow; format: StoreFormat; floor: number },
+    { owner, tenant, format, floor }: {
+      owner: OwnerRef;
+      tenant: TenantRow;
+      format: StoreFormat;
+      floor: number;
+    },
     command: (tx: Tx) => Promise<T> | T,
   ): Promise<T> {
     const name = `${owner.tenant} ${owner.id}`;
     const [meta, ordering] = await kv.getMany([ownerKeys.ownerMeta(owner), orderKeys.ordering()]);
-    const before = carried.seqs.get(name) ?? fromFloor({ seq: meta.value ?? 0, versionstamp: meta.versionstamp }, floor);
+    const before = carried.seqs.get(name) ??
+      fromFloor({ seq: meta.value ?? 0, versionstamp: meta.versionstamp }, floor);
     const orders = ordering.value && !carried.seqs.has(name) ? await ordersOf(kv, tenant) : null;
     const turn = new Turn(
       { ...deps, schema: format },

@@ -156,7 +156,9 @@ export class Draft implements Tx {
 
   #nextSequence(): number {
     const next = nextSequence(this.seq, this.turn.floor);
-    if (next > this.seq + 1) this.set(orderKeys.hole(ownerName(this.owner), next - 1), this.seq + 1, HOLE_KEPT_MS);
+    if (next > this.seq + 1) {
+      this.set(orderKeys.hole(ownerName(this.owner), next - 1), this.seq + 1, HOLE_KEPT_MS);
+    }
     return next;
   }
 

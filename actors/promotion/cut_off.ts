@@ -43,9 +43,17 @@ export const STAGING: readonly Family[] = [
   removed(alertKeys.notices()),
   removed(alertKeys.queues()),
   // A source has no switch. Without its URL and its secrets it accepts nothing.
-  family(sourceKeys.sources(), (d, { value: { id } }) =>
-    rotateSourceUrl(d, id, 0, null).then(() => updateSource(d, id, { secrets: [] }, null)).catch(unlessGone)),
-  family(controlKeys.apiKeysById(), (d, { key }) => revokeKey(d, key[1] as Id<"key">, null).catch(unlessGone)),
+  family(
+    sourceKeys.sources(),
+    (d, { value: { id } }) =>
+      rotateSourceUrl(d, id, 0, null).then(() => updateSource(d, id, { secrets: [] }, null)).catch(
+        unlessGone,
+      ),
+  ),
+  family(
+    controlKeys.apiKeysById(),
+    (d, { key }) => revokeKey(d, key[1] as Id<"key">, null).catch(unlessGone),
+  ),
   removed(outboxKeys.outboxes()),
   ...SESSIONS,
 ];

@@ -7,6 +7,7 @@ import { parseKey } from "../../lib/api_key_text.ts";
 import { ApiError, invalidRequest, invalidState } from "../../lib/errors.ts";
 import type { Id } from "../../lib/ids.ts";
 import { change } from "../../lib/store/commit/change.ts";
+import type { JobRange } from "../../lib/store/jobs/pending_jobs.ts";
 import { getAll, setRow, type Write } from "../../lib/store/kv.ts";
 import { causeOfHold, promoted } from "../../lib/store/live/hold.ts";
 import { lastActivityOf } from "../../lib/store/live/last_activity.ts";
@@ -19,16 +20,19 @@ import { ensureKey } from "../accounts/keys/api_keys.ts";
 import { ROLES } from "../accounts/keys/roles.ts";
 import { auditWrites } from "../audit/write.ts";
 import { countBacklog } from "../delivery/stats/backlog.ts";
+import { rowsOfAll } from "../delivery/stats/backlog_rows.ts";
 import { runDueRequests } from "../mail/erasure/requests.ts";
 import { SESSIONS, STAGING } from "./cut_off.ts";
 import type { PromotionDeps } from "./deps.ts";
-import type { FinishRequest, LaterChange, Outcome, WalkCursor, Standing, Waiting } from "./protocol.ts";
+import type { FinishRequest, LaterChange, Outcome, Standing, Waiting, WalkCursor } from "./protocol.ts";
 import { repeatChange } from "./repeat.ts";
 import { walk } from "./walk.ts";
 
 export async function standingOf(d: PromotionDeps): Promise<Standing> {
   const hold = d.hold(), recorded = hold !== null && "as_of" in hold ? hold.as_of : undefined;
-  const delivering = (await liveHeartbeats(d.kv, d.now)).flatMap(({ value }) => value.deliveries_off ? [] : value.at);
+  const delivering = (await liveHeartbeats(d.kv, d.now)).flatMap(({ value }) =>
+    value.deliveries_off ? [] : value.at
+  );
   if (d.isDelivering) delivering.push(d.now());
   return {
     hold: hold && { reason: hold.reason, cause: causeOfHold(hold) },
@@ -41,7 +45,11 @@ export async function standingOf(d: PromotionDeps): Promise<Standing> {
 }
 
 export async function waitingIn(d: PromotionDeps): Promise<Waiting> {
-  const { endpoints, unrouted } = await countBacklog(d.kv, d.now());
+  const all = rowsOfAll(d.kv);
+  const { endpoints, unrouted } = await countBacklog(d.kv, d.now(), {
+    ...all,
+    jobs: all.jobs.map(withoutCancelled),
+  });
   const rows = await Promise.all([...endpoints].map(async ([id, { waiting }]) => {
     const row = (await d.directory.endpoint(id))?.row;
     return row?.enabled && row.deleted_at === null ? waiting : 0;
@@ -52,6 +60,11 @@ export async function waitingIn(d: PromotionDeps): Promise<Waiting> {
     endpoints: counts.length,
     unrouted_events: unrouted.events,
   };
+}
+
+/** A cancelled job stays in the store until the pipeline has written its dead attempts. */
+async function* withoutCancelled(jobs: JobRange): JobRange {
+  for await (const row of jobs) if (row.value.kind !== "deliver" || !row.value.cancelled) yield row;
 }
 
 /** Those of the entries that the store's audit log has. */
@@ -90,7 +103,10 @@ export async function finishPromotion(d: PromotionDeps, { staging_key }: FinishR
     if (value!.transfer !== undefined) throw inTransfer();
     const row = { ...promoted(value!, d.now()), environment: d.environment };
     const audit = auditWrites(d, { action, by: null, tenant: null, partner: null, subject: "platform" });
-    return { unit: { checks: [{ key, versionstamp }], writes: [setRow(key, row), ...writes, ...audit] }, result: null };
+    return {
+      unit: { checks: [{ key, versionstamp }], writes: [setRow(key, row), ...writes, ...audit] },
+      result: null,
+    };
   });
 }
 
@@ -116,7 +132,10 @@ async function finishRemovals(d: PromotionDeps): Promise<void> {
 
 function requireStill({ isDelivering }: PromotionDeps): void {
   if (!isDelivering) return;
-  throw invalidState("Cannot promote this store: its service is delivering.", "Check that you have named the right store.");
+  throw invalidState(
+    "Cannot promote this store: its service is delivering.",
+    "Check that you have named the right store.",
+  );
 }
 
 export const inTransfer = (): ApiError =>

@@ -13,7 +13,7 @@ import { deleteSource } from "../accounts/sources/sources.ts";
 import { tenantOf, updatePartner } from "../accounts/tenants/tenancy.ts";
 import { listRecipients, maskedAddress, removeRecipient } from "../alerts/recipients.ts";
 import { auditWrites } from "../audit/write.ts";
-import { selectionChanges, selectionOf } from "../delivery/cancel/audited_selection.ts";
+import { auditedParts, choiceOf, selectionOfChanges } from "../delivery/cancel/audited_selection.ts";
 import { type ErasureRequest, requestErasure } from "../mail/erasure/requests.ts";
 import type { PromotionDeps } from "./deps.ts";
 import { valueOf } from "./later_changes.ts";
@@ -61,7 +61,9 @@ export async function repeatChange(d: PromotionDeps, entry: LaterChange): Promis
     return await REPEATS[entry.action]!(d, entry) ?? { result: "repeated" };
   } catch (error) {
     if (!(error instanceof ApiError) || error.retryable) throw error;
-    return error.status === 404 ? { result: "absent" } : { result: "failed", note: `${error.message} ${error.fix}` };
+    return error.status === 404
+      ? { result: "absent" }
+      : { result: "failed", note: `${error.message} ${error.fix}` };
   }
 }
 
@@ -75,7 +77,11 @@ async function tenantOfEntry(d: PromotionDeps, { tenant_id }: LaterChange): Prom
   return await tenantOf(d.kv, tenant_id) ?? Promise.reject(notFound("tenant"));
 }
 
-const auditAgain = (d: PromotionDeps, tenant: TenantRow, { action, subject, changes }: LaterChange): Write[] =>
+const auditAgain = (
+  d: PromotionDeps,
+  tenant: TenantRow,
+  { action, subject, changes }: LaterChange,
+): Write[] =>
   auditWrites(d, { action, by: null, tenant: tenant.id, partner: tenant.partner_id, subject, changes });
 
 /** The entry has the new URL only in a masked form, and the old one may be somebody else's by now. */
@@ -88,30 +94,36 @@ async function repeatEndpointUpdate(d: PromotionDeps, entry: LaterChange): Promi
   if (Object.keys(patch).length === 0) return NOT_REPEATED;
   await updateEndpoint(d, entry.subject as EndpointId, patch, null);
   if (!hasMoved) return;
-  const note = `The endpoint is paused, because it has its old target. Set the new one. ${resumeAdvice(entry.subject)}`;
+  const note = `The endpoint is paused, because it has its old target. Set the new one. ${
+    resumeAdvice(entry.subject)
+  }`;
   return { result: "needs_you", note };
 }
 
 async function repeatCancellation(d: PromotionDeps, entry: LaterChange): Promise<void> {
   const row = live((await d.kv.get(endpointKeys.endpoint(entry.subject as EndpointId))).value);
-  const recorded = selectionOf(entry.changes);
-  if (recorded === null) throw incomplete();
-  const { event_ids, ...selection } = { ...recorded, until: Math.min(recorded.until ?? Infinity, entry.at + 1) };
-  const keys = event_ids && new Set(await keysOfIds(d.kv, event_ids, scopeOfEndpoint(row), () => true));
-  if (keys?.size === 0) throw notFound("event");
-  const audit = auditWrites(d, {
-    action: entry.action,
+  const selection = selectionOfChanges(entry.changes);
+  if (selection === null) throw incomplete();
+  const until = Math.min(selection.until ?? Infinity, entry.at + 1);
+  const parts = await auditedParts(d.kv, await choiceOf(d.kv, row, { ...selection, until }));
+  if (parts.length === 0) throw notFound("event");
+  const about = {
     by: null,
     tenant: row.tenant_id,
     partner: await partnerOfEndpoint(d.kv, row),
     subject: row.id,
-    changes: selectionChanges({ ...selection, event_ids }),
-  });
-  await d.deliveries.cancel(row.id, { ...selection, keys }, audit);
+  };
+  for (const { choice, changes } of parts) {
+    await d.deliveries.cancel(row.id, choice, auditWrites(d, { ...about, action: entry.action, changes }));
+  }
 }
 
 /** An entry does not say which of an endpoint's resends it is about. So all of them are paused, which can be undone. */
-export async function endResends(d: PromotionDeps, endpoint: EndpointId, how: "pause" | "cancel"): Promise<void> {
+export async function endResends(
+  d: PromotionDeps,
+  endpoint: EndpointId,
+  how: "pause" | "cancel",
+): Promise<void> {
   for (const { id, state, pages } of await d.recoveries.of(endpoint)) {
     if (state === "running" && pages === undefined) await d.recoveries.change(endpoint, id, how);
   }
@@ -122,10 +134,15 @@ async function repeatRecipientRemoval(d: PromotionDeps, entry: LaterChange): Pro
   const scope = endpoint === null ? entry.subject as TenantId : scopeName(scopeOfEndpoint(endpoint));
   const target = { scope, subject: endpoint?.id ?? scope };
   const removed = entry.changes.find(({ field }) => field === "address")?.old;
-  const fitting = (await listRecipients(d, target)).filter(({ address }) => maskedAddress(address) === removed);
+  const fitting = (await listRecipients(d, target)).filter(({ address }) =>
+    maskedAddress(address) === removed
+  );
   if (fitting.length === 0) throw notFound("alert_recipient");
   if (fitting.length > 1) {
-    throw invalidState(`Cannot repeat it: several recipients fit ${removed}.`, "Remove the right one afterwards.");
+    throw invalidState(
+      `Cannot repeat it: several recipients fit ${removed}.`,
+      "Remove the right one afterwards.",
+    );
   }
   await removeRecipient(d, target, fitting[0]!.id, null);
 }
@@ -148,14 +165,21 @@ async function repeatOwnerErasure(d: PromotionDeps, entry: LaterChange): Promise
     { field: "owner_hash", old: null, new: hash },
     { field: "before", old: null, new: new Date(before).toISOString() },
   ];
-  await d.erasures.eraseOwner(tenant.id, owner, (subject) => auditAgain(d, tenant, { ...entry, subject, changes }), before);
+  await d.erasures.eraseOwner(
+    tenant.id,
+    owner,
+    (subject) => auditAgain(d, tenant, { ...entry, subject, changes }),
+    before,
+  );
 }
 
 async function repeatResponseErasure(d: PromotionDeps, entry: LaterChange): Promise<void> {
   const tenant = await tenantOfEntry(d, entry);
   for (const { row } of await d.directory.candidates({ tenant: tenant.id, partner: tenant.partner_id })) {
     const { value: attempt } = await d.kv.get(attemptKeys.attempt(row.id, entry.subject as Id<"delivery">));
-    if (attempt !== null) return await d.exchanges.erase(row.id, attempt, maskedUrl(row), auditAgain(d, tenant, entry));
+    if (attempt !== null) {
+      return await d.exchanges.erase(row.id, attempt, maskedUrl(row), auditAgain(d, tenant, entry));
+    }
   }
   throw notFound("delivery");
 }

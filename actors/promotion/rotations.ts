@@ -49,24 +49,27 @@ export async function currentIn(old: Kv, entry: LaterChange): Promise<unknown> {
     const { value: row } = await old.get(endpointKeys.endpoint(subject as EndpointId));
     return row === null ? undefined : Object.fromEntries(SIGNING_COLUMNS.map((name) => [name, row[name]]));
   }
-  if (changesSourceSecrets(entry)) return (await old.get(sourceKeys.source(subject as SourceId))).value ?? undefined;
+  if (changesSourceSecrets(entry)) {
+    return (await old.get(sourceKeys.source(subject as SourceId))).value ?? undefined;
+  }
   const successor = action === "key.rotated" ? parseId("key", valueOf(entry, "replaced_by")) : null;
   const lookup = successor && (await old.get(controlKeys.apiKeyById(successor))).value;
   const row = lookup && (await old.get(controlKeys.apiKey(lookup))).value;
   return row ? { lookup, row } satisfies StoredKey : undefined;
 }
 
-/** The old key ends when the rotation said it would. */
+/** The old key ends when the rotation said it would. The entry has no time if the key expired within the overlap anyway. */
+function ended(old: KeyRow, entry: LaterChange): KeyRow {
+  if (valueOf(entry, "revoked_at") !== undefined) return { ...old, revoked_at: old.revoked_at ?? entry.at };
+  const until = Date.parse(`${valueOf(entry, "expires_at")}`) || (old.expires_at ?? entry.at);
+  return { ...old, expires_at: Math.min(old.expires_at ?? Infinity, until) };
+}
+
 export async function repeatKeyRotation(d: PromotionDeps, entry: LaterChange): Promise<Outcome> {
   const successor = entry.current as StoredKey | undefined;
-  const [revoked_at, expires_at] = ["revoked_at", "expires_at"].map((name) => Date.parse(`${valueOf(entry, name)}`));
   await change(d.committer, entry.subject, async () => {
     const { row: old, lookup, versionstamp, tenant } = await readKey(d.kv, entry.subject as Id<"key">, null);
-    const row: KeyRow = Number.isNaN(expires_at) && Number.isNaN(revoked_at) && old.expires_at !== null
-      ? old // It expires within the overlap anyway.
-      : Number.isNaN(expires_at)
-      ? { ...old, revoked_at: old.revoked_at ?? entry.at }
-      : { ...old, expires_at: Math.min(old.expires_at ?? Infinity, expires_at!) };
+    const row = ended(old, entry);
     const { action, subject, changes } = entry, partner = old.partner_id ?? tenant?.partner_id ?? null;
     const writes = [
       setRow(controlKeys.apiKey(lookup), successor ? { ...row, replaced_by: successor.row.id } : row),
@@ -102,7 +105,8 @@ export async function repeatSecretRotation(d: PromotionDeps, entry: LaterChange)
   };
 }
 
-export const resumeAdvice = (id: string): string => `Then run: pylota-webhooks endpoints update ${id} --resume`;
+export const resumeAdvice = (id: string): string =>
+  `Then run: pylota-webhooks endpoints update ${id} --resume`;
 
 export async function repeatSourceRotation(d: PromotionDeps, entry: LaterChange): Promise<Outcome> {
   const id = parseId("source", entry.subject), current = entry.current as SourceRow | undefined;
@@ -113,7 +117,14 @@ export async function repeatSourceRotation(d: PromotionDeps, entry: LaterChange)
       const { secrets_enc, secret_count, previous_url_expires_at } = current, { action, changes } = entry;
       const writes = [
         setRow(key, { ...old, secrets_enc, secret_count, previous_url_expires_at, updated_at: d.now() }),
-        ...auditWrites(d, { action, by: null, tenant: tenant.id, partner: tenant.partner_id, subject: id, changes }),
+        ...auditWrites(d, {
+          action,
+          by: null,
+          tenant: tenant.id,
+          partner: tenant.partner_id,
+          subject: id,
+          changes,
+        }),
       ];
       return { unit: { checks: [{ key, versionstamp }], writes }, result: null };
     });
@@ -124,5 +135,8 @@ export async function repeatSourceRotation(d: PromotionDeps, entry: LaterChange)
     return { result: "needs_you", note: "The source has a new URL. Give it to the provider." };
   }
   await updateSource(d, id, { secrets: [] }, null);
-  return { result: "needs_you", note: "The source's old secrets are removed. Set the provider's secret again." };
+  return {
+    result: "needs_you",
+    note: "The source's old secrets are removed. Set the provider's secret again.",
+  };
 }

@@ -13,7 +13,10 @@ export interface Family {
   visit(d: PromotionDeps, row: KvEntry<never>): Promise<unknown>;
 }
 
-export const family = <T>(prefix: Prefix<T>, visit: (d: PromotionDeps, row: KvEntry<T>) => Promise<unknown>): Family => ({
+export const family = <T>(
+  prefix: Prefix<T>,
+  visit: (d: PromotionDeps, row: KvEntry<T>) => Promise<unknown>,
+): Family => ({
   prefix,
   visit,
 });
@@ -32,5 +35,7 @@ export async function walk(
   const selector = last === null ? { prefix } : restOf({ prefix }, last);
   const rows = await Array.fromAsync(d.kv.list(selector, { limit: ROWS_PER_STEP, batchSize: ROWS_PER_STEP }));
   await Promise.all(rows.map((row) => visit(d, row as KvEntry<never>)));
-  return rows.length < ROWS_PER_STEP ? { step: step + 1, after: null } : { step, after: pack(rows.at(-1)!.key) };
+  return rows.length < ROWS_PER_STEP
+    ? { step: step + 1, after: null }
+    : { step, after: pack(rows.at(-1)!.key) };
 }

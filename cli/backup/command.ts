@@ -77,7 +77,9 @@ export const backupCommands: Command[] = [
         { file: to, ...copied },
         `${to}: ${copied.rows} rows, everything up to version ${copied.versionstamp}\n` +
           (copied.secrets === null ? "" : `${copied.secrets}: its secrets\n`) +
-          (copied.schema_version > VERSIONS.length ? "It is of a newer release: start that one on it.\n" : "") +
+          (copied.schema_version > VERSIONS.length
+            ? "It is of a newer release: start that one on it.\n"
+            : "") +
           `The store is held. ${HOLD_EFFECT}\n${HOLD_FIX}`,
       );
     },

@@ -4,7 +4,13 @@ import { DatabaseSync } from "node:sqlite";
 import { encodeKey } from "../../lib/store/drivers/key_bytes.ts";
 import { deserializeValue, serializeForKv } from "../../lib/store/drivers/v8_values.ts";
 import { withHold } from "../../lib/store/live/hold.ts";
-import { schemaOfRows, type SchemaRow, type StoredHold, storeKeys, type StoreSchema } from "../../lib/store/rows/store.ts";
+import {
+  schemaOfRows,
+  type SchemaRow,
+  type StoredHold,
+  storeKeys,
+  type StoreSchema,
+} from "../../lib/store/rows/store.ts";
 
 /** @returns the store's schema. Null: no service has run on the file, and it gets no hold. */
 export function markBackup(path: string, hold: StoredHold): StoreSchema | null {

@@ -5,7 +5,6 @@
 import { countEndpoints } from "../../actors/accounts/secrets/master_key.ts";
 import { rotateMaster } from "../../actors/accounts/secrets/rotate_master.ts";
 import { keptSecrets, secretsOfRow, secretsPath } from "../../lib/settings/local_secrets.ts";
-import { isNewFile } from "../../lib/settings/store_setting.ts";
 import { realNow, realRandom } from "../../lib/runtime/ports.ts";
 import { kidOf, makeSealer } from "../../lib/runtime/seal.ts";
 import { driverIn } from "../../lib/store/open_store.ts";
@@ -85,10 +84,7 @@ async function exportSecrets(line: Line): Promise<void> {
       `Cannot export the secrets of ${driverIn(host.storage, store).show(store)}: ${why}.`,
       fix,
     );
-  if (isNewFile(store, host.storage)) {
-    throw refused("there is no such store", "Name it with --store or PM_STORE.");
-  }
-  const { kv } = await openStore(host, store);
+  const { kv } = await openStore(host, store, { mustExist: true });
   try {
     const secrets = await keptSecrets(store, kv, host.storage);
     if (secrets === null) {

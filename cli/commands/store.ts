@@ -62,7 +62,12 @@ const copyCommand: Command = {
     await announceStore(line, to);
     if (line.has("replace")) await confirm(line, `--replace deletes every row of ${shown(line, to)}.`);
     const startedAt = realClock(), notice = (text: string): void => line.notice(text);
-    const options = { replace: line.has("replace"), isBackup: line.has("backup"), progress: makeProgress(), notice };
+    const options = {
+      replace: line.has("replace"),
+      isBackup: line.has("backup"),
+      progress: makeProgress(),
+      notice,
+    };
     const { secrets = false, ...copied }: Copied & { secrets?: boolean } = overApi
       ? await withSource(
         line,
@@ -183,7 +188,13 @@ const compactCommand: Command = {
   },
 };
 
-export const storeCommands: Command[] = [copyCommand, promoteCommand, freezeCommand, thawCommand, compactCommand];
+export const storeCommands: Command[] = [
+  copyCommand,
+  promoteCommand,
+  freezeCommand,
+  thawCommand,
+  compactCommand,
+];
 
 /** A running service's URL, or a store as in `PM_STORE`, which is the default. */
 function sideOf(line: Line, option: string, given = line.text(option)): URL | string {

@@ -14,8 +14,8 @@ import {
   checkJobs,
   checkSchema,
   checkTables,
-  storeOpens,
   schemaOf,
+  storeOpens,
 } from "../../actors/doctor/store.ts";
 import { causeOfHold, HOLD_FIX } from "../../lib/store/live/hold.ts";
 import { environmentOf, holdOf } from "../../lib/store/live/recognise.ts";
@@ -26,7 +26,12 @@ import { PgError } from "../../lib/postgres/connection.ts";
 import { ignoredParameterNotices } from "../../lib/postgres/url/notices.ts";
 import { realRandom } from "../../lib/runtime/ports.ts";
 import { makeSealer } from "../../lib/runtime/seal.ts";
-import { completeConfig, mayCreateStore, type ParsedConfig, parseSettings } from "../../lib/settings/config.ts";
+import {
+  completeConfig,
+  mayCreateStore,
+  type ParsedConfig,
+  parseSettings,
+} from "../../lib/settings/config.ts";
 import { ConfigError } from "../../lib/settings/config_error.ts";
 import { LocalSecretsError, secretsPath } from "../../lib/settings/local_secrets.ts";
 import { driverIn } from "../../lib/store/open_store.ts";
@@ -92,7 +97,9 @@ export async function examineOffline(host: ProcessHost, skip: ReadonlySet<string
       instances = heartbeats.length;
     findings.push(storeOpens(can.file ? parsed.store : name, instances), await checkWrites(kv));
     const hold = holdOf(await schemaOf(kv), environmentOf(parsed));
-    if (hold !== null) findings.push(failed("hold", `the store is held, because ${causeOfHold(hold)}`, HOLD_FIX));
+    if (hold !== null) {
+      findings.push(failed("hold", `the store is held, because ${causeOfHold(hold)}`, HOLD_FIX));
+    }
     findings.push(await checkSchema(kv, VERSIONS.length), ...await checkClock(kv, host.now, opened));
     findings.push(
       ...checkTables(opened),

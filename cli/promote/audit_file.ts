@@ -34,5 +34,9 @@ function entryIn(line: string): LaterChange | null {
 function notAnEntry(path: string, number: number, line: string): Refused {
   const isCutOff = line.endsWith("}") && incompleteIn(line, "jsonl") !== null;
   const why = isCutOff ? "says that the export is incomplete" : "is not an audit entry in JSON";
-  return new Refused("invalid_file", `Cannot use ${fileName(path)}: line ${number} ${why}.`, `${EXPORT}. Nothing was changed.`);
+  return new Refused(
+    "invalid_file",
+    `Cannot use ${fileName(path)}: line ${number} ${why}.`,
+    `${EXPORT}. Nothing was changed.`,
+  );
 }

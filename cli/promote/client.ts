@@ -78,7 +78,9 @@ export async function withLocalService<T>(
     secrets: { ...parsed.secrets, transferKey: new Secret(new TextEncoder().encode(key)) },
   });
   try {
-    return await work(new PromotionClient(retryingTransport({ base: "http://localhost", key, send: service.fetch })));
+    return await work(
+      new PromotionClient(retryingTransport({ base: "http://localhost", key, send: service.fetch })),
+    );
   } finally {
     await service.stop();
   }

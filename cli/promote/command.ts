@@ -33,7 +33,10 @@ export const promoteCommand: Command = {
   summary: "make a restored or copied store the live one, and repeat what was revoked or erased since",
   options: {
     store: { value: "STORE", about: "the held store (default PM_STORE), or its service as api+https://HOST" },
-    from: { value: "STORE", about: "the old store, from which later changes are repeated; it is held afterwards" },
+    from: {
+      value: "STORE",
+      about: "the old store, from which later changes are repeated; it is held afterwards",
+    },
     audit: { value: "FILE", about: "or its audit log, from: audit list --format jsonl", many: true },
     staging: { about: "disable every endpoint, source and recipient, drop what waits, and replace all keys" },
   },
@@ -45,14 +48,22 @@ export const promoteCommand: Command = {
   ],
   async run(line) {
     const from = line.text("from"), files = line.all("audit");
-    if (from !== undefined && files.length > 0) throw new CommandLineError("give --from or --audit, not both");
+    if (from !== undefined && files.length > 0) {
+      throw new CommandLineError("give --from or --audit, not both");
+    }
     if (from !== undefined && serviceUrlIn("--from", from) !== null) {
-      throw new CommandLineError("--from must be a store; for a running service, export its audit log and use --audit");
+      throw new CommandLineError(
+        "--from must be a store; for a running service, export its audit log and use --audit",
+      );
     }
     const exported = files.length === 0 ? null : await readAuditFiles(files);
     const withOld = (work: (old: Place | null) => Promise<void>): Promise<void> =>
-      from === undefined ? work(null) : opened(line.host, storeArgument(line, "--from", from), work, { mustExist: true });
-    await withOld((old) => withTarget(line, old, (client, outboxes) => promote(line, client, { old, exported }, outboxes)));
+      from === undefined
+        ? work(null)
+        : opened(line.host, storeArgument(line, "--from", from), work, { mustExist: true });
+    await withOld((old) =>
+      withTarget(line, old, (client, outboxes) => promote(line, client, { old, exported }, outboxes))
+    );
   },
 };
 
@@ -65,10 +76,15 @@ async function withTarget(
   const given = line.text("store"), url = given === undefined ? null : serviceUrlIn("--store", given);
   if (url !== null) {
     await announceStore(line, url);
-    return await work(new PromotionClient(serviceClient(url, line.env, (text) => line.notice(text)).transport), []);
+    return await work(
+      new PromotionClient(serviceClient(url, line.env, (text) => line.notice(text)).transport),
+      [],
+    );
   }
   if (given === undefined) refuseStoreConflict(line);
-  const named = given === undefined ? {} : { PM_STORE: storeArgument(line, "--store", given), PM_STORE_FILE: "" };
+  const named: Record<string, string> = given === undefined
+    ? {}
+    : { PM_STORE: storeArgument(line, "--store", given), PM_STORE_FILE: "" };
   const parsed = readSettings({ ...line.host.env(), ...named }, line.host);
   if (old !== null && shownStore(line.host, old.store) === shownStore(line.host, parsed.store)) {
     throw new CommandLineError("--from must be the old store, and PM_STORE or --store the restored one");
@@ -88,7 +104,10 @@ async function promote(
   if (old !== null && !isStaging) await mustBeStopped(old, "promote");
   const { changes: later, overlaps } = await laterChanges(client, sources);
   if (isStaging && standing.hold === null) {
-    await confirm(line, `${about.join(" ")} It may be the live one, and --staging disables all its endpoints and keys.`);
+    await confirm(
+      line,
+      `${about.join(" ")} It may be the live one, and --staging disables all its endpoints and keys.`,
+    );
   } else if (!isStaging && !overlaps) {
     const why = sources.exported === null
       ? "Without --from or --audit, nothing that was revoked, deleted, erased, cancelled or rotated since is repeated."

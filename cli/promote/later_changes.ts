@@ -4,7 +4,7 @@ import { hasEffect } from "../../actors/promotion/later_changes.ts";
 import { type LaterChange, MAX_IDS_PER_REQUEST } from "../../actors/promotion/protocol.ts";
 import { currentIn } from "../../actors/promotion/rotations.ts";
 import { MINUTE_MS } from "../../lib/limits.ts";
-import { type Kv, type KvListSelector, restOf } from "../../lib/store/kv.ts";
+import { type Kv, type KvEntry, type KvListSelector, restOf } from "../../lib/store/kv.ts";
 import { type AuditRow, controlKeys } from "../../lib/store/rows/control.ts";
 import type { PromotionClient } from "./client.ts";
 
@@ -17,7 +17,10 @@ export interface Found {
   overlaps: boolean;
 }
 
-export async function laterInExport(client: PromotionClient, entries: readonly LaterChange[]): Promise<Found> {
+export async function laterInExport(
+  client: PromotionClient,
+  entries: readonly LaterChange[],
+): Promise<Found> {
   const changes: LaterChange[] = [];
   for (let i = 0; i < entries.length; i += MAX_IDS_PER_REQUEST) {
     const page = entries.slice(i, i + MAX_IDS_PER_REQUEST), known = await client.known(page);
@@ -28,12 +31,16 @@ export async function laterInExport(client: PromotionClient, entries: readonly L
 
 export async function laterInStore(client: PromotionClient, old: Kv): Promise<Found> {
   const changes: LaterChange[] = [];
-  let rest: KvListSelector<AuditRow> = { prefix: controlKeys.auditOf({ level: "platform" }) }, sharedAt: number | undefined;
+  let rest: KvListSelector<AuditRow> = { prefix: controlKeys.auditOf({ level: "platform" }) },
+    sharedAt: number | undefined;
   for (;;) {
-    const page = await Array.fromAsync(old.list<AuditRow>(rest, { reverse: true, limit: MAX_IDS_PER_REQUEST }));
+    const page: KvEntry<AuditRow>[] = await Array.fromAsync(
+      old.list<AuditRow>(rest, { reverse: true, limit: MAX_IDS_PER_REQUEST }),
+    );
     const rows = page.map(({ value }) => value), known = await client.known(rows);
     sharedAt ??= rows.find(({ id }) => known.has(id))?.at;
-    const later = rows.filter((row) => !known.has(row.id) && hasEffect(row)), details = await readDetails(old, later);
+    const later = rows.filter((row) => !known.has(row.id) && hasEffect(row)),
+      details = await readDetails(old, later);
     for (const [i, { id, at, action, tenant_id, subject }] of later.entries()) {
       const entry = { id, at, action, tenant_id, subject, changes: details[i]!.changes ?? [] };
       changes.push({ ...entry, current: await currentIn(old, entry) });

@@ -27,9 +27,11 @@ export async function outboxGaps(
   const gaps = new Map(outboxes.map((outbox) => [outbox, { outbox, from, until: now, exact: false }]));
   for (const url of urls) {
     const outbox = shownAddress(url);
-    const rows = await withPostgres(line, url, (connection) => connection.rows(OLDEST_COPY), { onlyReads: true })
+    const rows = await withPostgres(line, url, (connection) => connection.rows(OLDEST_COPY), {
+      onlyReads: true,
+    })
       .catch((error) => error instanceof Refused ? null : Promise.reject(error));
-    gaps.set(outbox, { outbox, from, until: Number(rows?.[0]!.at ?? now), exact: rows !== null });
+    gaps.set(outbox, { outbox, from, until: Number(rows?.[0]?.at ?? now), exact: rows !== null });
   }
   return [...gaps.values()].filter(({ until }) => until > from);
 }

@@ -1,6 +1,7 @@
 /** The words of `store promote`. Pure. */
 import type { LaterChange, Outcome, Standing, Waiting } from "../../actors/promotion/protocol.ts";
-import { durationText } from "../../lib/text/text.ts";
+import { SECOND_MS } from "../../lib/limits.ts";
+import { describeSpan } from "../../lib/retries/schedule_text.ts";
 import type { OutboxGap } from "./outbox_gaps.ts";
 
 export type Repeated = Pick<LaterChange, "at" | "action" | "subject"> & Outcome;
@@ -18,14 +19,17 @@ const HEADINGS: Readonly<Record<Outcome["result"], string>> = {
 
 export const iso = (ms: number): string => new Date(ms).toISOString();
 
-const counted = (count: number, one: string, many = `${one}s`): string => `${count} ${count === 1 ? one : many}`;
+const counted = (count: number, one: string, many = `${one}s`): string =>
+  `${count} ${count === 1 ? one : many}`;
 
 export function standingLines({ hold, as_of, now }: Standing): string[] {
   return [
     hold === null ? "The store is not held." : `The store is held, because ${hold.cause}.`,
     as_of === null
       ? "Its age is unknown."
-      : `It has the data up to ${iso(as_of)}, which was ${durationText(Math.max(0, now - as_of))} ago.`,
+      : `It has the data up to ${iso(as_of)}, which was ${
+        describeSpan(Math.max(0, Math.round((now - as_of) / SECOND_MS)))
+      } ago.`,
   ];
 }
 
@@ -47,7 +51,9 @@ export function changeLines(changes: readonly Repeated[]): string[] {
     const shown = all[0]!.note === undefined ? all.slice(0, MAX_LISTED) : all;
     return [
       `${heading}:`,
-      ...shown.flatMap(({ at, action, subject, note }) => [`  ${iso(at)}  ${action}  ${subject}`, ...note ? [`    ${note}`] : []]),
+      ...shown.flatMap((
+        { at, action, subject, note },
+      ) => [`  ${iso(at)}  ${action}  ${subject}`, ...note ? [`    ${note}`] : []]),
       ...shown.length < all.length ? [`  and ${all.length - shown.length} more, which --json lists`] : [],
     ];
   });
@@ -55,6 +61,10 @@ export function changeLines(changes: readonly Repeated[]): string[] {
 
 export const gapLine = ({ outbox, from, until, exact }: OutboxGap): string =>
   exact
-    ? `The outbox ${outbox} cannot send again what it relayed from ${iso(from)} to ${iso(until)}. Emit those events again.`
-    : `The outbox ${outbox} cannot send again what it relayed from ${iso(from)} up to its oldest kept copy. ` +
+    ? `The outbox ${outbox} cannot send again what it relayed from ${iso(from)} to ${
+      iso(until)
+    }. Emit those events again.`
+    : `The outbox ${outbox} cannot send again what it relayed from ${
+      iso(from)
+    } up to its oldest kept copy. ` +
       "To see that time, run there: select min(relayed_at) from pylota.relayed";

@@ -96,8 +96,9 @@ export async function holdStore(
 ): Promise<void> {
   try {
     await retryOnConflict(async () => {
-      const entry = await kv.get(storeKeys.schema()), row = withHold(entry.value!, { reason, as_of: guardedClock.now() });
-      if (!(await kv.atomic().check(entry).set(storeKeys.schema(), row).commit()).ok) return CONFLICT;
+      const entry = await kv.get(storeKeys.schema()),
+        row = withHold(entry.value!, { reason, as_of: guardedClock.now() });
+      return (await kv.atomic().check(entry).set(storeKeys.schema(), row).commit()).ok || CONFLICT;
     });
   } catch (error) {
     if (storeFault(error) === null) throw error;

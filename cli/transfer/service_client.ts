@@ -44,7 +44,10 @@ export function serviceClient(
   notice: (text: string) => void,
 ): TransferClient {
   const base = url.href.replace(/\/$/, "");
-  return new TransferClient(`api+${base}`, retryingTransport({ base, key: keyIn(env, base), send: fetch }, notice));
+  return new TransferClient(
+    `api+${base}`,
+    retryingTransport({ base, key: keyIn(env, base), send: fetch }, notice),
+  );
 }
 
 interface Service {
@@ -85,13 +88,15 @@ function keyIn({ PM_TRANSFER_KEY: key }: Readonly<Record<string, string>>, base:
 async function call({ base, key, send }: Service, path: string, body: unknown): Promise<Outcome> {
   let response: Response, text: string;
   try {
-    response = await send(new Request(base + TRANSFER_PREFIX + path, {
-      method: body === undefined ? "GET" : "POST",
-      headers: { authorization: `Bearer ${key}`, "content-type": "application/json" },
-      body: body === undefined ? null : JSON.stringify(body),
-      signal: AbortSignal.timeout(RESPONSE_MS),
-      redirect: "error", // the key must reach nobody but the service
-    }));
+    response = await send(
+      new Request(base + TRANSFER_PREFIX + path, {
+        method: body === undefined ? "GET" : "POST",
+        headers: { authorization: `Bearer ${key}`, "content-type": "application/json" },
+        body: body === undefined ? null : JSON.stringify(body),
+        signal: AbortSignal.timeout(RESPONSE_MS),
+        redirect: "error", // the key must reach nobody but the service
+      }),
+    );
     text = await response.text();
   } catch (error) {
     const message = `Cannot reach ${base}: ${whyFetchFailed(error)}.`;

@@ -42,10 +42,14 @@ export const secretsPath = (store: string): string => `${store}.secrets.json`;
 export const devStatePath = (store: string): string => `${store}.dev.json`;
 
 /** Whether the settings take a secret from a file of generated ones, by whatever path. */
-export const namesGeneratedSecrets = (env: Readonly<Record<string, string | undefined>>, files: Files | null): boolean =>
+export const namesGeneratedSecrets = (
+  env: Readonly<Record<string, string | undefined>>,
+  files: Files | null,
+): boolean =>
   Object.keys(localSecretsRow.shape).some((name) => {
     const path = env[`${name}_FILE`];
-    return !!path && !!files?.isFile(path) && parseSecretsFile(new TextDecoder().decode(files.readStart(path, MAX_FILE_BYTES))) !== null;
+    return !!path && !!files?.isFile(path) &&
+      parseSecretsFile(new TextDecoder().decode(files.readStart(path, MAX_FILE_BYTES))) !== null;
   });
 
 /**

@@ -1,7 +1,13 @@
 /** Opens the store that `PM_STORE` names, with the host's driver for it (`drivers/driver.ts`). */
 import { resolve } from "node:path";
 import { OperatorError } from "../errors.ts";
-import { type Abilities, NoStoreError, type Opened, type StoreDriver, type StorePorts } from "./drivers/driver.ts";
+import {
+  type Abilities,
+  NoStoreError,
+  type Opened,
+  type StoreDriver,
+  type StorePorts,
+} from "./drivers/driver.ts";
 import { patiently } from "./faults/patience.ts";
 import type { Kv } from "./kv.ts";
 import { storeKeys } from "./rows/store.ts";
@@ -51,7 +57,9 @@ export async function openStoreIn(storage: Storage, path: string, ports: StorePo
   } catch (error) {
     if (error instanceof NoStoreError) {
       throw new OpenStoreError(
-        `Cannot open the store: there is none at ${driver.can.file ? resolve(path) : driver.show(path)}. Check PM_STORE. ` +
+        `Cannot open the store: there is none at ${
+          driver.can.file ? resolve(path) : driver.show(path)
+        }. Check PM_STORE. ` +
           "To create a new one, run: pylota-webhooks keys create --level platform. Or start the service with PM_FIRST_KEY.",
         { cause: error },
       );

@@ -92,9 +92,14 @@ function metricsRoute(open: boolean): Route<GaugeDeps> {
     open
       ? (forAll ??= askedOnce(() => measured(services), SHARED_ANSWER_MS, services.now))()
       : measured(services);
-  return open
-    ? route({ ...shared, permission: "public", scope: "any", handler })
-    : route({ ...shared, permission: "platform:read", scope: "platform", outlastsStore: true, whileHeld: true, handler });
+  return open ? route({ ...shared, permission: "public", scope: "any", handler }) : route({
+    ...shared,
+    permission: "platform:read",
+    scope: "platform",
+    outlastsStore: true,
+    whileHeld: true,
+    handler,
+  });
 }
 
 type Needs = GaugeDeps & PageDeps & Uses<"ids" | "timers" | "guard" | "ready" | "deliveries" | "hold">;

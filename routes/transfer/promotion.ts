@@ -22,7 +22,11 @@ export const PROMOTION_ROUTES: readonly TransferRoute[] = [
   step("standing", NO_FIELDS, (steps, d) => steps.standingOf(d)),
   step("waiting", NO_FIELDS, (steps, d) => steps.waitingIn(d)),
   step("known", auditIds, async (steps, d, { ids }) => ({ ids: await steps.knownEntries(d, ids) })),
-  step("repeat", repeatRequest, async (steps, d, { changes }) => ({ outcomes: await steps.repeatChanges(d, changes) })),
+  step(
+    "repeat",
+    repeatRequest,
+    async (steps, d, { changes }) => ({ outcomes: await steps.repeatChanges(d, changes) }),
+  ),
   step(
     "cut-off",
     z.strictObject({ staging: z.boolean(), cursor: walkCursor }),

@@ -4,7 +4,14 @@
  * Each call may be repeated. The routes are in neither the OpenAPI document nor the client libraries.
  */
 import * as z from "zod";
-import { exportPage, exportRequest, finishExport, freeze, thaw, transferId } from "../../actors/transfer/export.ts";
+import {
+  exportPage,
+  exportRequest,
+  finishExport,
+  freeze,
+  thaw,
+  transferId,
+} from "../../actors/transfer/export.ts";
 import {
   discardImport,
   finishImport,

@@ -139,7 +139,10 @@ export class LineEdit {
   async #skipHoles(): Promise<void> {
     const { owner } = this.ref;
     for (const [first, last] of this.row.gaps!.filter(([first, last]) => last - first + 1 >= MIN_JUMP)) {
-      const holes = this.kv.list({ start: orderKeys.hole(owner, first), end: orderKeys.hole(owner, last + 1) });
+      const holes = this.kv.list({
+        start: orderKeys.hole(owner, first),
+        end: orderKeys.hole(owner, last + 1),
+      });
       for await (const { key, value } of holes) this.row = withoutHole(this.row, [value, key[2] as number]);
     }
   }

@@ -93,7 +93,12 @@ export async function requestErasure(
       throw notFound("message");
     }
     create(tx, newErasure(tx, id, scope, identity, request));
-    audit(tx, "erasure.requested", by, partner_id, id, { scope, identity_id: identity, message_id, thread_id });
+    audit(tx, "erasure.requested", by, partner_id, id, {
+      scope,
+      identity_id: identity,
+      message_id,
+      thread_id,
+    });
     return tx.owner;
   });
 }
@@ -258,13 +263,23 @@ export async function markIdentityDeleted(
   const { partner_id } = await owners.tenantOf(mailbox.tenant);
   return await owners.run(mailbox, async (tx) => {
     const deleted = await deleteIdentity(tx, reason);
-    audit(tx, "erasure.requested", by, partner_id, deleted.erasure.id, { scope: "identity", identity_id: mailbox.id });
+    audit(tx, "erasure.requested", by, partner_id, deleted.erasure.id, {
+      scope: "identity",
+      identity_id: mailbox.id,
+    });
     return deleted;
   });
 }
 
 /** @param erased the ids that say what is erased, so that a promotion can repeat it */
-function audit(tx: Tx, action: string, by: By, partner: PartnerId | null, subject: string, erased: object = {}): void {
+function audit(
+  tx: Tx,
+  action: string,
+  by: By,
+  partner: PartnerId | null,
+  subject: string,
+  erased: object = {},
+): void {
   const d = { now: () => tx.now, ids: tx.ids }, changes = changesOf(null, erased, Object.keys(erased));
   for (const write of auditWrites(d, { action, by, tenant: tx.owner.tenant, partner, subject, changes })) {
     if (write.op === "set") tx.set(write.key, write.value);

@@ -88,7 +88,8 @@ export class LiveState {
     const { value: row, versionstamp } = known ?? await kv.get(key), check = { key, versionstamp };
     // A transfer stops this process's pipeline, and the next one compares again.
     if (row !== null && row.transfer === undefined) {
-      const verdict = await this.#judge(row, server, losses), next = await this.#recorded(row, server, verdict);
+      const verdict = await this.#judge(row, server, losses),
+        next = await this.#recorded(row, server, verdict);
       if (!isDeepStrictEqual(next, row)) {
         if (!(await kv.atomic().check(check).set(key, next).commit()).ok) return CONFLICT;
         this.#coveredLosses = losses;

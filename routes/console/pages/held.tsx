@@ -18,9 +18,14 @@ export function heldPage(hold: Hold, look: Look | undefined): View {
         {HOLD_EFFECT} Nobody can sign in, because access may have been revoked in the live store.
       </Note>
       <p>To make it the live store, run:</p>
-      <Code id="promote" text="pylota-webhooks store promote" wrap />
+      <Code id="promote" label="Command" text="pylota-webhooks store promote" wrap />
       <p>To use it as a staging copy that reaches no customer, run:</p>
-      <Code id="promote-staging" text="pylota-webhooks store promote --staging" wrap />
+      <Code
+        id="promote-staging"
+        label="Command for a staging copy"
+        text="pylota-webhooks store promote --staging"
+        wrap
+      />
       <a href="/docs/operate/restore">Read the guide to restores</a>
     </div>,
     { status: 423 },

@@ -4,7 +4,16 @@
  * Reads have sessions of their own, so none waits behind a commit that goes to disk.
  */
 import type { KvKey } from "../../key.ts";
-import type { Atomic, Kv, KvEntry, KvEntryMaybe, KvListOptions, KvListSelector, Reserved, Server } from "../../kv.ts";
+import type {
+  Atomic,
+  Kv,
+  KvEntry,
+  KvEntryMaybe,
+  KvListOptions,
+  KvListSelector,
+  Reserved,
+  Server,
+} from "../../kv.ts";
 import { boundsOf, decodeKey } from "../key_bytes.ts";
 import { encodeForRead, refuseKeys } from "../refusals.ts";
 import { Operation, type OperationDeps } from "./commit/operation.ts";

@@ -8,7 +8,8 @@ import { storeKeys } from "../../rows/store.ts";
 import { encodeKey } from "../key_bytes.ts";
 import type { Caller } from "./session.ts";
 
-const IDENTITY = `select oid as database, 'pylota_store.rows'::regclass::oid as table, ${SERVER_START} as started_at,
+const IDENTITY =
+  `select oid as database, 'pylota_store.rows'::regclass::oid as table, ${SERVER_START} as started_at,
     current_setting('server_version_num')::int / 10000 as major_version
   from pg_catalog.pg_database where datname = current_database()`;
 const CLUSTER = "select system_identifier as value from pg_catalog.pg_control_system()";
@@ -16,7 +17,8 @@ const CLUSTER = "select system_identifier as value from pg_catalog.pg_control_sy
 const TIMELINE = "select left(pg_catalog.pg_walfile_name(pg_catalog.pg_current_wal_lsn()), 8) as value";
 
 /** Gives the row $1 a new version, and leaves its value. */
-export const RENEW_ROW = "update pylota_store.rows set version = nextval('pylota_store.versions') where key = $1";
+export const RENEW_ROW =
+  "update pylota_store.rows set version = nextval('pylota_store.versions') where key = $1";
 
 async function readServer(connection: Connection): Promise<Server> {
   // A provider may have revoked either function.
