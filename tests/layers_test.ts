@@ -34,8 +34,9 @@ const ROOMS: [name: string, files: RegExp][] = [
   ["actors/incidents", /^actors\/incidents\//],
   ["actors/idempotency", /^actors\/idempotency\//],
   ["actors/doctor", /^actors\/doctor\//],
-  ["kinds of owners", /^actors\/[^/]+\//], // every further folder
+  ["kinds of owners", /^actors\/(?!promotion\/)[^/]+\//], // every further folder
   ["actors", /^actors\/[^/]+$/],
+  ["actors/promotion", /^actors\/promotion\//],
   ["migrations", /^migrations\//],
   ["clients", /^clients\//], // packages, as text
   ["routes/server", /^routes\/server\//],

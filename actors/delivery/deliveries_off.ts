@@ -46,7 +46,7 @@ export const withoutSending = (http: GuardedHttp): GuardedHttp => ({
   send: () => Promise.reject(deliveriesOff("send a request")),
 });
 
-/** A restored database may take the store's place under a running instance. Its pipeline needs a moment to stop (S2). */
+/** A restored database may take the store's place under a running instance. Its pipeline needs a moment to stop (H1). */
 export const onlyWhileLive = (http: GuardedHttp, state: LiveState): GuardedHttp => ({
   ...http,
   send: (request) =>

@@ -1,5 +1,5 @@
 /**
- * The service's side of `pylota-webhooks store promote` (S2). The command asks for the store's standing, has later changes
+ * The service's side of `pylota-webhooks store promote` (H1). The command asks for the store's standing, has later changes
  * repeated, has sessions or a staging copy's ways out cut off, and then finishes. Until that last commit the store stays
  * held, so a promotion that is interrupted can be run again.
  */

@@ -35,7 +35,7 @@ export async function freeze(d: TransferDeps): Promise<void> {
   await commitState(audited(d, "store.frozen_for_export", id), state, frozenRow(id, state.row));
 }
 
-/** The copy is complete and takes this store's place, so this one is held from now on (S2). */
+/** The copy is complete and takes this store's place, so this one is held from now on (H1). */
 export async function finishExport(d: TransferDeps): Promise<void> {
   const state = await readState(d);
   await commitState(d.kv.atomic(), state, withHold(state.row, { reason: "moved", as_of: d.now() }));

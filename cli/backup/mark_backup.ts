@@ -1,4 +1,4 @@
-/** Writes the hold into a copy of a KV file, before the copy has its name. So no service can start on it without one (S2). */
+/** Writes the hold into a copy of a KV file, before the copy has its name. So no service can start on it without one (H1). */
 import { Buffer } from "node:buffer";
 import { DatabaseSync } from "node:sqlite";
 import { encodeKey } from "../../lib/store/drivers/key_bytes.ts";

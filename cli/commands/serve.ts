@@ -17,12 +17,12 @@ export const serviceCommands: Command[] = [
     options: {
       port: PORT,
       host: { value: "ADDRESS", about: "the address to listen on (default PM_HOST)" },
-      "no-deliveries": { about: "send no webhook or e-mail and read no outbox, to inspect a restored copy" },
+      "no-deliveries": { about: "send no webhook or e-mail and read no outbox" },
     },
     examples: [
       "pylota-webhooks serve",
       "pylota-webhooks serve --env-file .env --port 8080",
-      "PM_STORE=restored.db pylota-webhooks serve --no-deliveries --port 8001",
+      "pylota-webhooks serve --no-deliveries --port 8001",
     ],
     async run(line) {
       const host = hostFor(line);

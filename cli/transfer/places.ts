@@ -86,7 +86,7 @@ export async function mustBeStopped({ kv, shown }: Place, verb = "copy"): Promis
 }
 
 /**
- * Keeps a service from sending from a stopped store whose place another one takes (S2). A store that cannot be written
+ * Keeps a service from sending from a stopped store whose place another one takes (H1). A store that cannot be written
  * cannot serve either, until somebody repairs it, so that is only reported.
  */
 export async function holdStore(

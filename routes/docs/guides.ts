@@ -197,6 +197,7 @@ const GROUPS: readonly GuideGroup[] = [
       "reference/command-line",
       "reference/security",
       "reference/operations",
+      "reference/copies",
       "reference/telemetry",
       "reference/platforms",
     ],

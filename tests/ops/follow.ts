@@ -39,7 +39,12 @@ const blocksUnder = (heading: string): string[] =>
 /** What needs an engine is recorded for `StandIns`. `npm pack` gives the tarball that the image's build packed. */
 const PRELUDE = `
   record() { echo "$*" >> commands; }
-  docker() { record docker "$@"; }
+  docker() {
+    case "$*" in
+      *--print) shift 3; PM_ENV=production "${image.root}/app/bin/pylota-webhooks" "$@" ;;
+      *) record docker "$@" ;;
+    esac
+  }
   kubectl() { record kubectl "$@"; }
   helm() { record helm "$@"; }
   systemctl() { record systemctl "$@"; }

@@ -24,14 +24,14 @@ export class StandIns {
     const envFile = (name: string) => assignmentsOf(Deno.readTextFileSync(`${this.cwd}/${name}`));
     if (/^docker (build -f ops\/Containerfile|push) |^kubectl port-forward /.test(line)) return;
     if (line.startsWith("docker run ")) {
-      return await this.#container(Object.fromEntries(envFile(after("--env-file"))));
+      return await this.#container(Object.fromEntries(envFile(after("--env-file"))), words);
     }
-    if (line.startsWith("docker compose up ")) {
+    if (/^docker compose (run|up) /.test(line)) {
       const { webhooks, postgres } = await composeServices(this.cwd);
       const { POSTGRES_USER: user, POSTGRES_PASSWORD: password, POSTGRES_DB: database } =
         postgres!.environment;
-      await createDatabase(user!, password!, database!);
-      return await this.#container(webhooks!.environment);
+      if (words[2] === "run") await createDatabase(user!, password!, database!);
+      return await this.#container(webhooks!.environment, words);
     }
     if (line.startsWith("kubectl create secret generic ")) {
       const [, from, source] = /--from-(env-file|literal)=(.*)/.exec(line)!;
@@ -56,9 +56,7 @@ export class StandIns {
       await Deno.mkdir(cwd, { recursive: true });
       return await this.#start(command, { ...this.hostEnv, ...env }, cwd);
     }
-    const inside = /^(?:docker (?:compose )?exec \S+|kubectl exec \S+ --) (.+)/.exec(line);
-    assert.ok(inside, `no stand-in for: ${line}`);
-    this.printed += await this.exec(inside[1]!.split(" "));
+    assert.fail(`no stand-in for: ${line}`);
   }
 
   /** Runs a program in the container, past its entry point. */
@@ -72,10 +70,16 @@ export class StandIns {
     return stdout;
   }
 
-  async #container(variables: Env): Promise<void> {
+  /** @param words of the engine's command. They may end with a command for the entry point. */
+  async #container(variables: Env, words: string[] = []): Promise<void> {
     const { env, entrypoint, cmd, workdir, healthCheck } = this.image;
+    const withoutTini = entrypoint.slice(entrypoint.indexOf("--") + 1);
     this.#env = { ...env, ...variables };
-    await this.#start([...entrypoint.slice(entrypoint.indexOf("--") + 1), ...cmd], this.#env, workdir); // without tini
+    if (words.includes("--rm")) {
+      this.printed += await this.exec([...withoutTini, ...words.slice(words.indexOf("keys"))]);
+      return;
+    }
+    await this.#start([...withoutTini, ...cmd], this.#env, workdir);
     await this.exec(healthCheck);
   }
 

@@ -76,6 +76,8 @@ export class Facts {
   readonly jobs = new JobIndex();
   /** The last sequence each owner gave out. */
   readonly sequences = new Map<string, number>();
+  /** The same with those that a failover lost, because a receiver may have seen them. */
+  readonly sequencesEver = new Map<string, Set<number | null>>();
   /** Failures in a row of each endpoint, and when they began, Unix ms. */
   readonly streaks = new Map<string, { count: number; since: number; success: number }>();
   /** Endpoints by all hosts that they ever had. */

@@ -10,6 +10,7 @@ import type { DialResult, Timers } from "../../lib/runtime/ports.ts";
 import { overNetwork } from "../../lib/store/drivers/over_network.ts";
 import type { Kv } from "../../lib/store/kv.ts";
 import { storeFault } from "../../lib/store/faults/store_fault.ts";
+import { LiveState } from "../../lib/store/live/live_state.ts";
 import { makeIds } from "../../lib/ids.ts";
 import { cpuGuard } from "../../runtimes/shared/cpu_guard.ts";
 import { simSandbox } from "./code.ts";
@@ -22,6 +23,7 @@ import type { Rng } from "./rng.ts";
 import { upgradingSchema } from "./upgrade.ts";
 import type { World } from "./world.ts";
 
+export const ENVIRONMENT = "production";
 const HASH_KEY = new Uint8Array(32).fill(7);
 const CHECK_FOR_DROPS_MS = 5_000, CHECK_FOR_DROPS_UNTIL_MS = 180_000;
 
@@ -69,8 +71,12 @@ export class Isolate {
     const retrySchedule = config.serviceSchedules ? anyServiceSchedule(rng.fork("schedule")) : STANDARD;
     model.retries.services.add(retrySchedule);
     const { upgradeAt } = config;
+    const jumped = () => world.tally.count("sequences_jumped");
     this.system = makeSystem({
       kv: this.port,
+      liveState: config.postgres
+        ? new LiveState({ kv: this.port, now, environment: ENVIRONMENT, jumped })
+        : undefined,
       schema: upgradeAt === undefined ? undefined : upgradingSchema(() => clock.mono + skew - upgradeAt, now),
       ports: {
         cpu: cpuGuard,

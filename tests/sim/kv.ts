@@ -5,7 +5,7 @@
 import { boundsOf, encodeKey } from "../../lib/store/drivers/key_bytes.ts";
 import { refuseKey, refuseKeys } from "../../lib/store/drivers/refusals.ts";
 import type { KvKey } from "../../lib/store/key.ts";
-import type { Kv, KvEntryMaybe, KvListSelector, Reserved } from "../../lib/store/kv.ts";
+import type { Kv, KvEntryMaybe, KvListSelector, Reserved, Server } from "../../lib/store/kv.ts";
 import { storeKeys } from "../../lib/store/rows/store.ts";
 import { StoreError as DriverError } from "../../lib/store/faults/store_fault.ts";
 import type { Timers } from "../../lib/runtime/ports.ts";
@@ -55,8 +55,27 @@ export class SimKv {
 
   readonly reserve?: (key: KvKey) => Promise<Reserved<unknown> | null>;
 
+  readonly server?: () => Server;
+  #server: Server;
+  readonly #failoverListeners: ((isLoss: boolean) => void)[] = [];
+
   constructor(readonly d: SimKvDeps) {
     if (d.reservations) this.reserve = (key) => this.#reserve(key, d.reservations!);
+    if (d.truthful) this.server = () => this.#server;
+    this.#server = d.store.server;
+  }
+
+  onFailover(listener: (isLoss: boolean) => void): void {
+    this.#failoverListeners.push(listener);
+  }
+
+  /** As PostgreSQL's driver does for a new session, before its first call. */
+  #observeServer(): void {
+    const { store } = this.d;
+    if (this.#dead || this.#server === store.server) return;
+    store.seed([{ key: storeKeys.schema(), value: store.value(storeKeys.schema()) }]);
+    this.#server = store.server;
+    for (const listener of this.#failoverListeners) listener(false);
   }
 
   /** The isolate is gone. */
@@ -157,6 +176,7 @@ export class SimKv {
     const fault = this.d.fault("read", false);
     if (fault === "unanswered" || fault === "blackholed") return new Promise(() => {});
     if (fault === "disconnected") return Promise.reject(new DriverError("unanswered"));
+    this.#observeServer();
     const took = this.#latency(fault);
     this.d.readTook?.(took);
     const early = this.d.rng.chance(0.5);
@@ -197,10 +217,11 @@ export class SimKv {
     // Nobody else writes a witness, so it never meets another writer.
     const fault = this.d.fault("commit", checks.some(({ key }) => key[0] !== WITNESS));
     if (fault === "blackholed") return new Promise(() => {});
-    const took = this.#latency(fault), asked = this.d.clock(), { timeline } = store;
+    if (fault !== "disconnected") this.#observeServer();
+    const took = this.#latency(fault), asked = this.d.clock(), { server } = store;
     return new Promise((resolve, reject) => {
       const land = () => {
-        if (store.timeline !== timeline) return this.#dead || reject(new DriverError("unanswered"));
+        if (store.server !== server) return this.#dead || reject(new DriverError("unanswered"));
         const versionstamp = store.commit(checks, mutations, this.d.clock() - asked);
         return versionstamp === null ? { ok: false } : { ok: true, versionstamp };
       };

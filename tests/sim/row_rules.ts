@@ -220,6 +220,9 @@ export class RowRules {
     const name = `${kind} ${tenant} ${owner}`, last = this.facts.sequences.get(name) ?? 0;
     if (seq === null || seq <= last) this.facts.violated("O2", `${name} gave out ${seq} after ${last}`);
     else this.facts.sequences.set(name, seq);
+    const used = this.facts.sequencesEver.getOrInsert(name, new Set());
+    if (used.has(seq)) this.facts.violated("O2", `${name} gave out ${seq} again after a failover`);
+    used.add(seq);
     const counter = counterOf(tenant, owner, changes);
     if (counter === undefined || (counter.after as number) < (seq ?? 0)) {
       this.facts.violated("O1", `event ${id} landed without its owner's counter`);

@@ -6,7 +6,7 @@
 import { encodeKey } from "../../lib/store/drivers/key_bytes.ts";
 import { type Mutated, refuse } from "../../lib/store/drivers/refusals.ts";
 import type { KvKey } from "../../lib/store/key.ts";
-import { type Check, MAX_CHECKS_PER_COMMIT } from "../../lib/store/kv.ts";
+import { type Check, MAX_CHECKS_PER_COMMIT, type Server } from "../../lib/store/kv.ts";
 import { valueBytes } from "./codec.ts";
 import { OrderedRows } from "./ordered_rows.ts";
 
@@ -35,13 +35,19 @@ export interface Landed {
   messages: { value: unknown; delay: number }[];
 }
 
+/** Every standby has run since before the world began. */
+const serverOn = (timeline: number): Server => ({
+  identity: { cluster: "1", database: "1", table: "1", timeline: `${timeline}`, major_version: 18 },
+  startedAt: 0,
+});
+
 export class SimStore {
   #rows = new OrderedRows<Row>();
   #version = 0;
   /** The standby's rows, where they differ from the primary's. Null: it has every commit. */
   #standby: Map<string, Row | undefined> | null = null;
-  /** Counts failovers. A call that was sent to one primary never reaches the next. */
-  timeline = 0;
+  /** The primary. A call that was sent to one never reaches the next. */
+  server = serverOn(1);
   /** Called for every commit. */
   watch: (landed: Landed) => void = () => {};
   /** Called for every row that has an `expireIn`, ms. */
@@ -103,7 +109,7 @@ export class SimStore {
       else this.#rows.set(encoded, row);
     }
     this.#standby = null;
-    this.timeline++;
+    this.server = serverOn(Number(this.server.identity.timeline) + 1);
   }
 
   /** Writes rows without a handle, to set up a world. */

@@ -9,13 +9,15 @@
 import { MINUTE_MS, SECOND_MS } from "../../lib/limits.ts";
 import { inTime } from "../../lib/runtime/waits.ts";
 import type { KvKey } from "../../lib/store/key.ts";
+import { storeKeys } from "../../lib/store/rows/store.ts";
+import { VERSIONS } from "../../migrations/versions.ts";
 import { Bells } from "./bells.ts";
 import { SimClock } from "./clock.ts";
 import { encodeKey } from "../../lib/store/drivers/key_bytes.ts";
 import { Clients } from "./ingest/clients.ts";
 import { SimOutbox } from "./ingest/outbox.ts";
 import type { SimKv } from "./kv.ts";
-import { Isolate } from "./isolate.ts";
+import { ENVIRONMENT, Isolate } from "./isolate.ts";
 import { Model } from "./model.ts";
 import { SimNet } from "./net.ts";
 import { Producers } from "./ingest/producers.ts";
@@ -65,6 +67,14 @@ export class World {
     this.rng = new Rng(seed);
     // The driver of a remote store needs one for itself.
     this.store = new SimStore(config.checksPerCommit + (config.remote ? 1 : 0));
+    if (config.postgres) {
+      const schema = {
+        version: VERSIONS.length,
+        environment: ENVIRONMENT,
+        database: this.store.server.identity,
+      };
+      this.store.seed([{ key: storeKeys.schema(), value: schema }]);
+    }
     const { clock, tally } = this;
     this.model = new Model({
       mono: () => clock.mono,

@@ -17,7 +17,7 @@ export const SERVER = {
     },
     PM_ENV_NAME: {
       about:
-        "The name that the console, the command and `/health` show, such as `Staging` for a second service in production mode. An outbox's relay also compares it, to recognise a copy of the application's database.",
+        "The name that the console, the command and `/health` show, such as `Staging` for a second service in production mode. A store [is held](copies.md) under another name than its own. An outbox's relay also compares it, to recognise a copy of the application's database.",
       values: "up to 40 characters",
       unset: "the value of `PM_ENV`",
     },
@@ -117,12 +117,14 @@ export const SECRETS = {
       values: "the code that the refused start printed, such as `lost-3fa91c07`",
     },
     PM_FIRST_KEY: {
-      about: "The first API key, for a service whose store you cannot reach from a shell.",
+      about:
+        "The first API key, for a service whose store you cannot reach from a shell. It also lets a start in production create the store.",
       values: "the output of `PM_ENV=production pylota-webhooks keys create --level platform --print`",
     },
     PM_TRANSFER_KEY: {
-      about: "The only key that may [export or import the store](../operate/move-store.md) over the API. " +
-        "The `pylota-webhooks store` commands send it. Set it only for a move.",
+      about:
+        "The only key that may [export, import](../operate/move-store.md) or [promote](../operate/restore.md#on-workers) the store over the API. " +
+        "The `pylota-webhooks store` commands send it. Set it only while you need it.",
       values: "32 to 256 characters, from `openssl rand -hex 32`",
       unset: "nobody may",
     },

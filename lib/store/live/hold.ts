@@ -1,4 +1,4 @@
-/** The hold of a store that may not be the live one (S2): how it begins and ends, and what people are told. Pure. */
+/** The hold of a store that may not be the live one (H1): how it begins and ends, and what people are told. Pure. */
 import { ApiError } from "../../errors.ts";
 import { schemaOfRows, type SchemaRow, type StoredHold, type StoreSchema } from "../rows/store.ts";
 import { raisedFloor } from "./sequence_floor.ts";

@@ -1,5 +1,5 @@
 /**
- * Whether this process runs on the live store (S2), and from where owners number their events (O2). The schema row has
+ * Whether this process runs on the live store (H1), and from where owners number their events (O2). The schema row has
  * both, with the environment and the database in which the store last ran.
  *
  * - settled: the row has been compared with the surroundings, and any hold or jump is committed.

@@ -36,7 +36,7 @@ export async function contentsOf(file: string): Promise<Contents> {
     const isSchema = key[0] === storeKeys.schema()[0];
     if (isHousekeeping(key) || staysBehind(key) && !isSchema) continue;
     if (key[0] === "audit" && value.action!.startsWith("store.")) contents.transfers.push(value.action!);
-    else contents.rows.push([key, value]);
+    else contents.rows.push([key, isSchema ? withoutLiveState(value) : value]);
   }
   return contents;
 }
@@ -52,3 +52,6 @@ export async function makeJobsDue(file: string, count: number): Promise<number> 
   }
   return jobs.length;
 }
+
+/** Of the two stores of a copy, only one is the live one. */
+const withoutLiveState = ({ environment: _, hold: __, ...schema }: Record<string, unknown>) => schema;

@@ -17,7 +17,7 @@ Deno.test("backup: a copy is one private file, says what it holds, and leaves no
     const copied = await copy(`${folder}/pm.db`, `${folder}/copy.db`);
     kv.close();
     const { size, mode } = await Deno.stat(`${folder}/copy.db`);
-    assert.deepEqual(copied, { rows: 4, versionstamp, bytes: size });
+    assert.deepEqual(copied, { rows: 4, versionstamp, bytes: size, schema: null });
     assert.equal(mode! & 0o777, 0o600);
     assert.deepEqual(names(folder).filter((name) => name.startsWith("copy")), ["copy.db"]);
   });
