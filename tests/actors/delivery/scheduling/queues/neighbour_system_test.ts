@@ -58,7 +58,8 @@ for (const place of ["queued", "parked", "in Fanout jobs"] as const) {
       await cheaply("erasure", () => system.erasures.eraseEvent(small.id, events[0]!.key, []));
       await cheaply("retry now", () => system.catchUps.retryNow(id));
       assert.equal(w.net.received.length > 10, isPumped);
-      assert.deepEqual(await cheaply("cancel", () => deliveries.cancel(id, {})), { count: 10, under_way: 0 });
+      const cancelled = { count: 10, under_way: 0, ...!isPumped && { exact: false } };
+      assert.deepEqual(await cheaply("cancel", () => deliveries.cancel(id, {})), cancelled);
       assert.equal((await backlog.read(id)).endpoints.has(id), !isPumped);
 
       await w.done(system.deleteTenant(small.id, null));
