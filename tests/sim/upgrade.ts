@@ -4,7 +4,7 @@ import { ALWAYS_WRITTEN } from "../../lib/store/versions/formats.ts";
 import type { Schema } from "../../lib/store/versions/schema.ts";
 import { VERSIONS } from "../../migrations/versions.ts";
 
-/** For a store without a schema row. */
+/** Its check is of a row that never exists, so it passes whatever the schema row has. */
 export function upgradingSchema(msSinceUpgrade: () => number, now: () => number): Schema {
   const schema = {
     get version(): number {
@@ -13,7 +13,7 @@ export function upgradingSchema(msSinceUpgrade: () => number, now: () => number)
     reachedAt: () => now() - msSinceUpgrade(),
     release: "simulated",
     newestVersion: VERSIONS.length,
-    check: () => ({ key: storeKeys.schema(), versionstamp: null }),
+    check: () => ({ key: [...storeKeys.schema(), "simulated"], versionstamp: null }),
     refresh: () => Promise.resolve(),
     raise: () => Promise.resolve(),
   } satisfies Partial<Schema>;

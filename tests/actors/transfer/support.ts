@@ -37,6 +37,7 @@ export interface Running {
   api: Call;
   /** With the transfer key. */
   transfer: Call;
+  stop(): Promise<void>;
   /** Stops it, and builds it anew on the same store and port. */
   restart(): Promise<void>;
 }
@@ -78,6 +79,7 @@ export class World implements AsyncDisposable {
       url: `api+http://127.0.0.1:${port}`,
       api: makeApi(port, key),
       transfer: makeApi(port, this.env.PM_TRANSFER_KEY!),
+      stop,
       async restart() {
         await stop();
         running.service = await create();
@@ -88,7 +90,11 @@ export class World implements AsyncDisposable {
   }
 
   /** Runs `pylota-webhooks store …`. */
-  store(action: "copy" | "freeze" | "thaw", args: string[], env: Env = this.env): Promise<Outcome> {
+  store(
+    action: "copy" | "freeze" | "promote" | "thaw",
+    args: string[],
+    env: Env = this.env,
+  ): Promise<Outcome> {
     const command = storeCommands.find(({ name }) => name === `store ${action}`)!;
     return this.run(command, args, env);
   }

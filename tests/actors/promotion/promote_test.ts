@@ -1,0 +1,178 @@
+/** `store promote`. tests/docs/restore_system_test.ts has the deletions, erasures and cancellations. */
+import assert from "node:assert/strict";
+import type { Json } from "../../e2e/process/support/api.ts";
+import { eventually } from "../../support/within.ts";
+import { resultsOf, Site } from "./support.ts";
+
+const makeKey = (site: Site): Promise<Json> =>
+  site.ok("POST", "/keys", { name: "app", level: "platform", permissions: ["events:read"] });
+const statusWith = async (site: Site, { secret }: Json): Promise<number> =>
+  (await site.call("GET", "/events", undefined, secret)).status;
+
+/** Rotates a key, a signing secret and a source's URL after the backup. */
+async function rotate(site: Site) {
+  const endpoint = await site.endpoint("a"), key = await makeKey(site);
+  const source = await site.ok("POST", "/tenants/shop/sources", { name: "git", provider: "github" });
+  await site.stopSending();
+  await site.send("waiting");
+  await site.backUp();
+  const successor = await site.ok("POST", `/keys/${key.id}/rotate`, { overlap_hours: 0 });
+  const { secret } = await site.ok("POST", `${endpoint.path}/rotate-secret`, { overlap_hours: 0 });
+  site.receiver.secrets.set("/a", secret);
+  const { url } = await site.ok("POST", `/sources/${source.id}/rotate-url`, { overlap_hours: 0 });
+  const audit = await site.exportAudit();
+  await site.running.stop();
+  const statusAt = async (url: string) =>
+    (await site.running.api("POST", new URL(url, "http://x").pathname, {})).status;
+  return { endpoint, key, successor, audit, urls: [source.url, url], statusAt };
+}
+
+Deno.test("promote: the old store gives the new secrets of rotations, and is held afterwards", async () => {
+  await using site = await Site.open();
+  const { key, successor, urls, statusAt } = await rotate(site);
+  assert.deepEqual(resultsOf(await site.promote(["--from", site.path("live")])), [
+    "key.rotated repeated",
+    "webhook.secret_rotated repeated",
+    "source.url_rotated repeated",
+  ]);
+  await site.start("copy");
+  await site.arrives("/a waiting");
+  assert.equal(site.receiver.arrivals[0]!.error, null);
+  assert.deepEqual([await statusWith(site, key), await statusWith(site, successor)], [401, 200]);
+  assert.equal(await statusAt(urls[0]), 404);
+  assert.notEqual(await statusAt(urls[1]), 404);
+  await site.start("live");
+  assert.equal(await site.hold(), "replaced");
+});
+
+Deno.test("promote: an audit log has no secrets, so the replaced ones end, and the endpoint waits", async () => {
+  await using site = await Site.open();
+  const { endpoint, key, audit, urls, statusAt } = await rotate(site);
+  assert.deepEqual(resultsOf(await site.promote(["--audit", audit])), [
+    "key.rotated needs_you",
+    "webhook.secret_rotated needs_you",
+    "source.url_rotated needs_you",
+  ]);
+  await site.start("copy");
+  assert.equal(await statusWith(site, key), 401);
+  assert.equal(await statusAt(urls[0]), 404);
+  assert.ok((await site.ok("GET", endpoint.path)).paused_at);
+});
+
+Deno.test("promote: the last state of an endpoint counts, and one that has moved is paused", async () => {
+  await using site = await Site.open();
+  const [off, back, moved] = [
+    await site.endpoint("off"),
+    await site.endpoint("back"),
+    await site.endpoint("moved"),
+  ];
+  await site.backUp();
+  for (const { path } of [off, back]) await site.ok("PATCH", path, { enabled: false });
+  await site.ok("PATCH", back.path, { enabled: true });
+  await site.ok("PATCH", moved.path, { url: site.receiver.url("/elsewhere") });
+  resultsOf(await site.promote(["--audit", await site.exportAudit()]));
+  await site.start("copy");
+  const states = await Promise.all([off, back, moved].map(({ path }) => site.ok("GET", path)));
+  assert.deepEqual(states.map(({ enabled, paused_at }) => [enabled, !!paused_at]), [[false, false], [
+    true,
+    false,
+  ], [true, true]]);
+});
+
+Deno.test("promote: the store stays held without a source that reaches back, or after a change that failed", async () => {
+  await using site = await Site.open();
+  const { path } = await site.endpoint("a");
+  await site.backUp();
+  await site.ok("POST", `${path}/cancellations`, { types: ["order.*"] });
+  const truncated = (entry: Json) => ({
+    ...entry,
+    changes: entry.changes.map((one: Json) => ({ ...one, truncated: true })),
+  });
+  const cases: [() => Promise<string[]>, RegExp][] = [
+    [() => Promise.resolve([]), /up to 20.*Nothing waits.*nothing that was revoked.*--yes/s],
+    [async () => ["--audit", await site.exportAudit((all) => all.slice(0, 1))], /may not reach back.*--yes/s],
+    [async () => ["--audit", await site.exportAudit((all) => all.map(truncated))], /stays held.*lacks some/s],
+    [
+      async () => ["--audit", await site.exportAudit((all) => [...all, {}])],
+      /line \d+ is not an audit entry/,
+    ],
+    [() => Promise.resolve(["--from", site.path("live")]), /a service runs on/],
+    [() => Promise.resolve(["--from", site.path("misspelt")]), /there is none at/],
+    [() => Promise.resolve(["--from", site.path("copy")]), /--from must be the old store/],
+  ];
+  for (const [args, why] of cases) assert.match((await site.promote(await args())).error ?? "", why);
+  await site.start("copy");
+  assert.equal(await site.hold(), "backup");
+});
+
+Deno.test("promote: a store on which a service delivers is refused, also for staging", async () => {
+  await using site = await Site.open();
+  const { path } = await site.endpoint("a");
+  const { error } = await site.promote(["--staging", "--yes"], { PM_STORE: site.path("live") });
+  assert.match(error!, /a service runs on it, and is delivering/);
+  assert.equal((await site.ok("GET", path)).enabled, true);
+});
+
+Deno.test("O2, Q1: sequences jump past the lost ones, and an ordered endpoint does not wait for the hole", async () => {
+  await using site = await Site.open();
+  await site.endpoint("a", { ordering: "owner" });
+  await site.send("1", { owner: "cart" });
+  await site.arrives("/a 1");
+  await site.backUp();
+  await site.send("lost", { owner: "cart" });
+  await site.send("lost too", { owner: "new" });
+  await site.arrives("/a lost", "/a lost too");
+  await site.running.stop();
+
+  await site.start("copy");
+  await site.send("held", { owner: "cart" });
+  await site.running.stop();
+  await site.promote(["--yes"]);
+  await site.start("copy");
+  for (const owner of ["cart", "new", "cart"]) {
+    await site.send(`later ${owner} ${site.arrived.length}`, { owner });
+  }
+  const sequencesOf = (owner: string): number[] =>
+    [
+      ...new Set(
+        site.receiver.arrivals.map(({ body }) => JSON.parse(body)).filter((one) => one.owner === owner)
+          .map(({ id, sequence }) => `${id} ${sequence}`),
+      ),
+    ].map((one) => Number(one.split(" ")[1]));
+  await eventually("all arrive", () => sequencesOf("cart").length === 5 && sequencesOf("new").length === 2);
+  for (const sequences of [sequencesOf("cart"), sequencesOf("new")]) {
+    assert.ok(sequences.every((one, i) => i === 0 || one > sequences[i - 1]!), `${sequences}`);
+  }
+});
+
+Deno.test("promote: a staging copy reaches no customer, and has one new key", async () => {
+  await using site = await Site.open();
+  const { path } = await site.endpoint("a");
+  const source = await site.ok("POST", "/tenants/shop/sources", { name: "git", provider: "github" });
+  await site.ok("PATCH", path, { paused: true });
+  await site.send("parked");
+  await eventually(
+    "it is queued",
+    async () => (await site.ok("POST", `${path}/cancellations`, { dry_run: true })).count === 1,
+  );
+  await site.stopSending();
+  await site.ok("PATCH", path, { paused: false });
+  await site.send("unrouted");
+  await site.backUp();
+
+  const staging = { PM_ENV_NAME: "staging" }, { key } = (await site.promote(["--staging"], staging)).result;
+  await site.start("copy", staging);
+  assert.equal((await site.call("GET", "/status")).status, 401, "production's key");
+  assert.equal((await site.ok("GET", path, undefined, key)).enabled, false);
+  assert.equal((await site.running.api("POST", new URL(source.url, "http://x").pathname, {})).status, 404);
+
+  // Even an endpoint that somebody enables gets none of production's events.
+  await site.ok("PATCH", path, { enabled: true }, key);
+  await site.ok("POST", "/events", { tenant: "shop", type: "order.paid", data: { n: "staging" } }, key);
+  await site.arrives("/a staging");
+  await eventually(
+    "nothing waits",
+    async () => (await site.ok("POST", `${path}/cancellations`, { dry_run: true }, key)).count === 0,
+  );
+  assert.deepEqual(site.arrived, ["/a staging"]);
+});
