@@ -10,10 +10,10 @@ import { OUTBOX_SQL } from "../../migrations/outbox/sql.ts";
 import { type Command, CommandLineError, type Line, Refused, table } from "../command.ts";
 import { confirm } from "../confirm.ts";
 import { POSTGRES, postgresUrl, withPostgres } from "../postgres.ts";
-import { outboxRelease } from "./outbox_release.ts";
+import { describeCopy, outboxRelease } from "./outbox_release.ts";
 
 const UUID = /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/i;
-const UNDEFINED_OBJECT = "42704", PERMISSION_DENIED = "42501", NEWER_INSTALLED = "55000";
+const UNDEFINED_OBJECT = "42704", PERMISSION_DENIED = "42501", NEWER_INSTALLED = "55000", LOCKED = "55P03";
 
 const UNLESS_MISSING = `exception when undefined_object then
   raise warning 'The outbox is installed without the grants of a role: %.', sqlerrm using
@@ -135,6 +135,7 @@ export const outboxCommands: Command[] = [
         };
       }, { onlyReads: true });
       const { refused, ...shown } = showOutbox({ name, fault: null, ...found });
+      const isCopy = inspection.kind === "copy";
       const more = refused.count - refused.events.length;
       const since = shown.oldest_at === null ? "" : `, the oldest since ${shown.oldest_at}`;
       const lines = [`${name}: ${shown.waiting} waiting${since}; ${refused.count} refused`];
@@ -164,14 +165,13 @@ export const outboxCommands: Command[] = [
         service === null
           ? "It belongs to no service yet: the first whose relay finds it takes its events."
           : `Its events go to the service ${service} alone.` +
-            (inspection.isCopy ? "" : " To give them to another one: pylota-webhooks outbox release"),
+            (isCopy ? "" : " To give them to another one: pylota-webhooks outbox release"),
       );
-      if (inspection.isCopy) {
+      if (isCopy) {
         line.remark(
-          `warning: This database looks like a copy of ${
-            inspection.origin!.address
-          }, unless it has moved since it was last ` +
-            "relayed. To send none of a copy's events: pylota-webhooks outbox release --discard",
+          `warning: ${
+            describeCopy(inspection)
+          } To send none of a copy's events: pylota-webhooks outbox release --discard`,
         );
       }
       line.answer({
@@ -247,11 +247,14 @@ async function drop(line: Line): Promise<void> {
   line.answer({ dropped }, `Dropped: ${dropped.join(", ")}`);
 }
 
-/** Why it cannot be installed, if the roles or a newer outbox are the cause. */
+/** Why it cannot be installed, if the roles, a lock or a newer outbox are the cause. */
 function notInstalled(error: unknown, role: string, database: string): Refused | null {
   if (!(error instanceof PgError)) return null;
   if (error.code === NEWER_INSTALLED && error.hint !== undefined) {
     return new Refused("newer_outbox", error.message, `${error.hint} Nothing was changed.`);
+  }
+  if (error.code === LOCKED && error.hint !== undefined) {
+    return new Refused("locked", error.message, `${error.hint} Nothing was changed.`);
   }
   const said = `Cannot install the outbox: ${error.message}.`;
   if (error.code === UNDEFINED_OBJECT) {

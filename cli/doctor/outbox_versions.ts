@@ -1,8 +1,8 @@
 /** Checks the version of the outbox SQL in applications' databases, who may emit there, and whether they are copies. */
 import { failed, type Finding, warning } from "../../actors/doctor/finding.ts";
 import { checkReportedVersions, versionFinding } from "../../actors/doctor/outboxes.ts";
-import { readClaim, readDatabaseIdentity } from "../../actors/outbox/relay/claim/claim.ts";
-import { type Relayer, whyCopy } from "../../actors/outbox/relay/claim/origin.ts";
+import { readClaim, readDatabaseIdentity, readStamps } from "../../actors/outbox/relay/claim/claim.ts";
+import { FOREIGN_ROWS, isOwn, type Relayer, whyCopy } from "../../actors/outbox/relay/claim/origin.ts";
 import { outboxesIn } from "../../actors/outbox/relay/outboxes.ts";
 import { SECOND_MS } from "../../lib/limits.ts";
 import { shownAddress } from "../../lib/postgres/address.ts";
@@ -46,8 +46,10 @@ const readFindings = async (
 ];
 
 async function copyFindings(name: string, connection: Connection, relayer: Relayer): Promise<Finding[]> {
-  const origin = (await readClaim(connection))?.origin;
-  const reason = origin && whyCopy(origin, await readDatabaseIdentity(connection, name), relayer);
+  const origin = (await readClaim(connection))?.origin ?? null,
+    here = await readDatabaseIdentity(connection, name);
+  const hasForeignRows = (await readStamps(connection, here)).some((stamp) => !isOwn(stamp, origin, here));
+  const reason = (origin && whyCopy(origin, here, relayer)) ?? (hasForeignRows ? FOREIGN_ROWS : null);
   const { what, fix } = PG_FAULTS.looks_like_copy;
   return reason ? [failed(`outbox origin ${name}`, `the database ${what}: ${reason}`, fix)] : [];
 }

@@ -94,7 +94,7 @@ export const PG_FAULTS = {
     what: "looks like a copy of another service's database",
     fix:
       "If it is a copy, as in staging, discard the events that came with it: pylota-webhooks outbox release --discard --postgres URL. " +
-      "If it is the other service's own database, correct PM_OUTBOX. If this service replaces the other one, release it without --discard.",
+      "If it is the other service's own database, correct PM_OUTBOX. If this service should send those events, release it with --keep instead.",
   },
   locked: {
     what: "has rows or a table that an open transaction keeps locked",
@@ -127,7 +127,7 @@ export class OtherService extends Error {
   }
 }
 
-/** The outbox looks like a copy of one that another service relays. Its message gives the reason. */
+/** The outbox looks like a copy of one that another service relays, or holds foreign rows. Its message gives the reason. */
 export class CopiedOutbox extends Error {
   override name = "CopiedOutbox";
 }

@@ -11,7 +11,7 @@
 -- import, `priority => 'low'` lets other events go first.
 --
 -- The relay sends the rows to Pylota and deletes them. Events of one owner go out in the order of their commits. A copy
--- stays in `pylota.relayed` for five minutes.
+-- stays in `pylota.relayed`, by default for five minutes.
 --
 -- For PostgreSQL 13 and later, without an extension. The file may be run again: it changes what an older one left. It
 -- needs a role that may create a schema in the database. What others need:
@@ -119,6 +119,27 @@ begin
   revoke execute on function pylota.emit(text, text, text, json, text) from public;
 end $$;
 
+-- Where a row is written: `<database>.<server's start>`. A dump that is restored and a template's clone differ in the
+-- first part, and a physical copy in the second. A relay takes no row of another database.
+--
+-- The result is constant for a session. So the function is declared immutable, and runs when a statement is planned and
+-- not for each row.
+create or replace function pylota.stamp() returns text
+language plpgsql immutable security definer set search_path = pg_catalog, pg_temp as $$
+declare
+  cluster bigint;
+begin
+  begin
+    cluster := (pg_control_system()).system_identifier;
+  exception when insufficient_privilege or feature_not_supported then
+    cluster := 0;
+  end;
+  return to_hex(hashtextextended(concat_ws(' ', cluster, 'pylota.outbox'::text::regclass::oid,
+      (select oid from pg_database where datname = current_database())) collate "C", 0))
+    || '.' || to_hex((extract(epoch from pg_postmaster_start_time()) * 1000000)::bigint);
+end $$;
+grant execute on function pylota.stamp() to public;
+
 -- Counts events and commits.
 create sequence if not exists pylota.places;
 -- Counts nothing. It holds the last place of a serializable transaction, plus an offset that identifies the server.
@@ -150,6 +171,10 @@ create table if not exists pylota.outbox (
   refused_at timestamptz,
   -- When it is tried again. The later ones of its owner follow.
   retry_at timestamptz,
+
+  -- Only `emit` and the relay have this search path. Rows that are loaded without the column are not this database's.
+  stamp text collate "C" not null default
+    case when starts_with(current_setting('search_path'), 'pg_catalog') then pylota.stamp() else 'unknown' end,
   primary key (batch, place)
 );
 
@@ -188,6 +213,8 @@ create table if not exists pylota.relayed (
   event_id text,
   created_at timestamptz not null,
   size int not null,
+  stamp text collate "C" not null default
+    case when starts_with(current_setting('search_path'), 'pg_catalog') then pylota.stamp() else 'unknown' end,
   primary key (relayed_at, ordinal)
 );
 
@@ -216,8 +243,8 @@ begin
 end $$;
 
 -- The service that takes the events: the first whose relay works here. Another one takes none. The relay records its
--- store, its environment and this database as JSON in `origin`, and in `ids` how many rows `pylota.ids` has. By those it
--- recognises a copy of the database.
+-- store, its environment, this database and the stamps of its rows as JSON in `origin`. By those it tells a copy of the
+-- database from a move. Only the relay of version 6 uses `ids`.
 create table if not exists pylota.service (
   id text not null,
   is_only boolean primary key default true check (is_only),
@@ -226,7 +253,6 @@ create table if not exists pylota.service (
 );
 
 -- Identifies the outbox after its database has moved. Logical replication adds the source's id to the target's.
--- It has no key, so that every dump that is loaded adds a row, even one that was loaded before.
 create table if not exists pylota.ids (id uuid not null);
 
 -- Only where it is missing, for the change waits for a relay's turn.
@@ -239,9 +265,7 @@ end $$;
 
 -- include migrations/outbox/upgrade.sql
 
--- A schema that was loaded without its rows gets its id here, which is no sign of a copy.
-with added as (insert into pylota.ids select gen_random_uuid() where not exists (select from pylota.ids) returning id)
-  update pylota.service set ids = 1 where exists (select from added);
+insert into pylota.ids select gen_random_uuid() where not exists (select from pylota.ids);
 grant select on pylota.ids to public;
 
 -- Holds a row only while its transaction commits. A row that is inserted here calls `settle` after the triggers that
@@ -865,4 +889,12 @@ begin
   for hidden in select oid from pg_class where relnamespace = 'pylota'::regnamespace and relrowsecurity loop
     execute format('alter table %s disable row level security', hidden);
   end loop;
+end $$;
+
+-- include migrations/outbox/add_stamps.sql
+
+-- Lets a relay list the stamps of the copies without reading them all.
+do $$
+begin
+  if to_regclass('pylota.relayed_stamp') is null then create index relayed_stamp on pylota.relayed (stamp); end if;
 end $$;

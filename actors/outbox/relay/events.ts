@@ -53,6 +53,8 @@ export interface Waiting {
   held: "t" | "f";
   /** Bytes of a request with the events up to this one, at the most. */
   upto: string;
+  /** Where it was emitted (`claim/origin.ts`). */
+  stamp?: string | null;
 }
 
 /** Whether nothing can be behind these events of a turn. */

@@ -3,13 +3,14 @@
  * statement each. The session holds the turn's lock meanwhile, and `idle_session_timeout` is its lease.
  */
 import type { Connection, Values } from "../../../lib/postgres/connection.ts";
+import type { SessionClaim } from "./claim/session_claim.ts";
 import { isAll, type Waiting } from "./events.ts";
 import { TURN_LEASE_MS } from "./session.ts";
 import {
   arrayOf,
   BEGIN,
+  byStamps,
   CLAIM,
-  COUNT_IDS,
   EMITTED_AT,
   HELD,
   LOCKS,
@@ -26,33 +27,27 @@ const START =
 const END_LEASE = "set idle_session_timeout = 0";
 const UNLOCK = `select pg_advisory_unlock(${LOCKS}, ${TURN})`;
 
-/**
- * `newEvents` returns at most $3 events of the commits at the positions $1 and above $2, in no order. `NEXT` explains its
- * subqueries. Without a transaction no lock protects the tables, so `identity` shows whether they were replaced or loaded.
- */
-function statementsOf(
-  name: string,
-  ...more: string[]
-): { name: string; identity: string; newEvents: string } {
-  const identity = `concat_ws(' ', ${["pg_relation_filenode('pylota.commits')", CLAIM, ...more].join(", ")})`;
-  const newEvents =
-    `select e.id::text, e.tenant, e.owner, e.type, e.data::text, e.event_id, e.batch, e.place, c.position,
-      e.size, ${EMITTED_AT}, ${HELD}::int, ${identity}
+/** Without a transaction no lock protects the tables, so this shows whether they were replaced. */
+const IDENTITY = `concat_ws(' ', pg_relation_filenode('pylota.commits'), ${CLAIM})`;
+
+/** At most $3 events of the commits at the positions $1 and above $2, in no order. `NEXT` explains its subqueries. */
+const NEW_EVENTS = byStamps((stamp) =>
+  `select e.id::text, e.tenant, e.owner, e.type, e.data::text, e.event_id, e.batch, e.place, c.position,
+      e.size, ${EMITTED_AT}, ${HELD}::int, ${stamp}, ${IDENTITY}
     from (
       select position, batch from pylota.commits where position = any($1::bigint[])
       union all (select position, batch from pylota.commits where position > $2 order by position offset 0)
     ) c cross join lateral (select * from pylota.outbox where batch = c.batch and position is null offset 0) e
-    limit $3::int`;
-  return { name, identity, newEvents };
-}
-const WITHOUT_IDS = statementsOf("new_events"), WITH_IDS = statementsOf("new_events_with_ids", COUNT_IDS);
+    limit $3::int`
+);
 
-/** @param row of `newEvents` @returns the event, with its own size as `upto` */
+/** @param row of `NEW_EVENTS` @returns the event, with its own size as `upto` */
 function eventOf(row: Values): Waiting {
-  const [id, tenant, owner, type, data, event_id, batch, place, position, upto, emitted_at, held] = row.map(
-    (value) => value === null ? null : String(value),
-  );
-  const event = { id, tenant, owner, type, data, event_id, batch, place, position, upto, emitted_at };
+  const [id, tenant, owner, type, data, event_id, batch, place, position, upto, emitted_at, held, stamp] = row
+    .map(
+      (value) => value === null ? null : String(value),
+    );
+  const event = { id, tenant, owner, type, data, event_id, batch, place, position, upto, emitted_at, stamp };
   return { ...event, held: held === "1" ? "t" : "f" } as Waiting;
 }
 
@@ -62,15 +57,14 @@ const inCommitOrder = (a: Waiting, b: Waiting): number =>
 export class TurnExtension {
   isActive = false;
   #unseen = new UnseenPositions();
-  #statements = WITHOUT_IDS;
   /** Of the outbox when the turn began. */
   #identity = "";
 
-  private constructor(readonly connection: Connection) {}
+  private constructor(readonly connection: Connection, readonly claim: SessionClaim) {}
 
   /** @param connection without a pooler @returns null if the server cannot end the lease of a frozen relay */
-  static async over(connection: Connection): Promise<TurnExtension | null> {
-    return (await connection.rows(HAS_LEASE)).length > 0 ? new TurnExtension(connection) : null;
+  static async over(connection: Connection, claim: SessionClaim): Promise<TurnExtension | null> {
+    return (await connection.rows(HAS_LEASE)).length > 0 ? new TurnExtension(connection, claim) : null;
   }
 
   /** The tables or the sequence are new to the session. */
@@ -79,9 +73,8 @@ export class TurnExtension {
   }
 
   /** Called for every turn. @param events those that it took in the order of commits */
-  began({ file, claim, ids }: TurnRow, events: readonly Waiting[]): void {
-    this.#statements = ids === undefined ? WITHOUT_IDS : WITH_IDS;
-    this.#identity = [file!.split(" ")[0], claim, ids ?? []].flat().join(" ");
+  began({ file, claim }: TurnRow, events: readonly Waiting[]): void {
+    this.#identity = `${file!.split(" ")[0]} ${claim}`;
     this.#unseen.see(events);
   }
 
@@ -96,12 +89,14 @@ export class TurnExtension {
 
   /** See `OutboxSession.takeNew`. */
   async takeNew(floor: number, limit: number): Promise<Waiting[] | null> {
-    const unseen = this.#unseen.above(floor), { name, newEvents } = this.#statements;
+    const unseen = this.#unseen.above(floor), { hasStamps } = this.claim;
     if (unseen === null) return null;
     const values = [arrayOf(unseen.gaps.map(String)), `${unseen.highest}`, `${limit}`];
-    const rows = await this.connection.call(name, values, newEvents);
+    const name = hasStamps ? "new_stamped_events" : "new_events";
+    const rows = await this.connection.call(name, values, NEW_EVENTS(hasStamps));
     if (rows.length >= limit || rows.some((row) => row.at(-1) !== this.#identity)) return null;
     const events = rows.map(eventOf).sort(inCommitOrder);
+    if (!this.claim.owns(events.map(({ stamp }) => stamp))) return null;
     let bytes = 0;
     for (const event of events) event.upto = `${bytes += Number(event.upto)}`;
     if (events.length > 0 && !isAll(events)) return null;
@@ -116,7 +111,7 @@ export class TurnExtension {
     const [, , [row]] = await Promise.all([
       connection.run(END_LEASE),
       connection.run(`${BEGIN} select pg_advisory_xact_lock(${LOCKS}, ${TURN}); ${UNLOCK}`),
-      connection.rows(`select ${this.#statements.identity} as identity`, [], true),
+      connection.rows(`select ${IDENTITY} as identity`, [], true),
     ]);
     return row!.identity === this.#identity;
   }

@@ -38,7 +38,6 @@ import {
   SETTINGS,
   SLEEPING,
   TAKE_TURN,
-  TAKE_TURN_WITH_IDS,
 } from "./statements.ts";
 
 /** After so many events it looks how far the floor may rise. */
@@ -76,7 +75,7 @@ export class Queue implements OutboxSession {
     readonly isDirect: boolean,
     clocks: RetentionClocks,
   ) {
-    this.#retained = new RetainedTable(this.#rows, claim.service, clocks);
+    this.#retained = new RetainedTable(this.#rows, claim, clocks);
   }
 
   /** @param service the id of the one that gets the events @param source without it, no copy is recognised */
@@ -91,7 +90,7 @@ export class Queue implements OutboxSession {
     if (queue.isDirect) {
       await connection.run(SETTINGS.replaceAll("set local", "set"));
       await connection.rows(NO_TIME_LIMIT);
-      queue.#extension = await TurnExtension.over(connection);
+      queue.#extension = await TurnExtension.over(connection, claim);
     }
     return queue;
   }
@@ -104,11 +103,11 @@ export class Queue implements OutboxSession {
     // They travel together. The lock is there before the events are read.
     const [, [turn], events, receipt] = await Promise.all([
       connection.run(this.isDirect ? BEGIN : BEGIN + SETTINGS),
-      this.#rows(claim.countsIds ? TAKE_TURN_WITH_IDS : TAKE_TURN),
+      this.#rows(TAKE_TURN),
       which === "next"
-        ? this.#rows<Waiting>(NEXT, [`${this.#floor}`, position, place])
+        ? this.#rows<Waiting>(NEXT(claim.hasStamps), [`${this.#floor}`, position, place])
         : which === "due"
-        ? this.#rows<Waiting>(DUE)
+        ? this.#rows<Waiting>(DUE(claim.hasStamps))
         : [],
       this.#retained.lastReceipt(),
     ]);
@@ -120,8 +119,8 @@ export class Queue implements OutboxSession {
       await claim.refuseOtherService(turn!);
       return null;
     }
-    const wasChecked = await claim.check(turn!);
-    if (wasChecked && file === this.#file) {
+    const areOwn = claim.owns(events.map(({ stamp }) => stamp)), wasChecked = await claim.check(turn!);
+    if (areOwn && wasChecked && file === this.#file) {
       this.#extension?.began(turn!, which === "next" ? events : []);
       return events;
     }
@@ -227,14 +226,14 @@ export class Queue implements OutboxSession {
 
   async requeue(surviving: readonly string[], deletedTenants: readonly string[]): Promise<number> {
     const count = await this.#retained.requeue(surviving, deletedTenants);
-    await this.connection.run("commit");
-    return count;
+    await this.connection.run(count === null ? "rollback" : "commit");
+    return count ?? 0;
   }
 
   async expire(ageMs: number): Promise<boolean> {
     const hasMore = await this.#retained.expire(ageMs);
-    await this.connection.run("commit");
-    return hasMore;
+    await this.connection.run(hasMore === null ? "rollback" : "commit");
+    return hasMore ?? true;
   }
 
   async evictFrozen(): Promise<void> {
@@ -246,11 +245,12 @@ export class Queue implements OutboxSession {
     }
   }
 
-  /** Also notices what changes without a new file: a sequence or a clock that was set back. */
+  /** Also notices what changes without a new file: a sequence or a clock that was set back, and foreign rows. */
   async state(): ReturnType<OutboxSession["state"]> {
     const state = await readState(this.connection);
     if (await this.#isOutOfStep(this.#floor)) this.#file = null;
     this.#retained.resetFloor();
+    await this.claim.scan();
     return state;
   }
 

@@ -59,31 +59,41 @@ export const HELD = `exists (
     select from pylota.outbox b where b.tenant = e.tenant and b.owner = e.owner and ${inLine("b")}
   )`;
 
+/** Builds SQL with the stamp of the row `e`, and with null in its place for an outbox of version 6. */
+export function byStamps<T>(build: (stamp: string) => T): (hasStamps: boolean) => T {
+  const stamped = build("e.stamp"), unstamped = build("null::text");
+  return (hasStamps) => hasStamps ? stamped : unstamped;
+}
+
 /**
  * From $1 on. Of the commit at $2 the events up to the place $3 are done. `offset 0` and `limit` keep PostgreSQL from
  * going the other way round, from events to commits.
  */
-export const NEXT = `select * from (
+export const NEXT = byStamps((stamp) =>
+  `select * from (
     select e.*, c.position, ${HELD} as held,
       sum(e.size) over (order by c.position, e.place) as upto
     from (
       select position, batch from pylota.commits where position > $1 order by position offset 0
     ) c cross join lateral (
-      select id, tenant, owner, type, data, event_id, batch, place, size, ${EMITTED_AT} from pylota.outbox e
+      select id, tenant, owner, type, data, event_id, batch, place, size, ${stamp} as stamp, ${EMITTED_AT}
+        from pylota.outbox e
         where batch = c.batch and place > case when c.position = $2 then $3 else 0 end and position is null
         order by place limit ${MAX_SENT_EVENTS}
     ) e
     order by c.position, e.place limit ${MAX_SENT_EVENTS}
-  ) next where upto <= ${MAX_TURN_BYTES}`;
+  ) next where upto <= ${MAX_TURN_BYTES}`
+);
 
 /**
  * Events that could not go out and are due again, each with the later ones of its owner. One that somebody is
  * correcting is left for later, for the turn would wait for him. A time beyond the longest delay is from before
  * the clock went back, and is due too.
  */
-export const DUE = `select * from (
+export const DUE = byStamps((stamp) =>
+  `select * from (
     select e.id, e.tenant, e.owner, e.type, e.data, e.event_id, e.batch, e.place, e.position, false as held,
-      ${EMITTED_AT},
+      ${stamp} as stamp, ${EMITTED_AT},
       sum(e.size) over (order by first.retry_at, first.place, e.position, e.place) as upto
     from (
       select * from pylota.outbox where retry_at is not null and retry_at not between now() and clock_timestamp() + ${MAX_RETRY_DELAY}
@@ -97,7 +107,8 @@ export const DUE = `select * from (
       )
     ) e
     order by first.retry_at, first.place, e.position, e.place limit ${MAX_SENT_EVENTS}
-  ) due where upto <= ${MAX_TURN_BYTES}`;
+  ) due where upto <= ${MAX_TURN_BYTES}`
+);
 
 /**
  * The rows with the batches $1 and the places $2. This must not be a join: with statistics that say the table is empty,
@@ -145,16 +156,12 @@ export const CLAIM = "(select to_json(s) from pylota.service s)";
 
 export const TAKE_TURN = `select pg_try_advisory_xact_lock(${LOCKS}, ${TURN}) as mine,
   concat_ws(' ', pg_relation_filenode('pylota.commits'), pg_relation_filenode('pylota.places'),
-    to_regclass('pylota.relayed')::oid, ${SERVER_START}) as file,
+    to_regclass('pylota.relayed')::oid, to_regclass('pylota.relayed_stamp')::oid, ${SERVER_START}) as file,
   (select last_value from pylota.places) as sequence,
   ${CLAIM} as claim`;
 
 /** A row of `TAKE_TURN`. */
 export type TurnRow = Record<string, string | null>;
-
-/** For a role that can read `pylota.ids`. */
-export const COUNT_IDS = "(select count(*) from pylota.ids)";
-export const TAKE_TURN_WITH_IDS = `${TAKE_TURN}, ${COUNT_IDS} as ids`;
 
 /**
  * Whether a statement waits for all sessions to leave the database, in order to drop it, rename it or use it as a

@@ -94,6 +94,8 @@ for (const isRemote of [false, true]) {
         "that would send production's events",
       );
 
+      const undecided = await pmail({}, "outbox", "release", "--yes", "--postgres", STAGING);
+      assert.match(undecided.stderr, /without --discard or --keep.*2 waiting and 1 already relayed/);
       assert.match(await follow(release!), /^Events discarded: 2\nEvents waiting: 1$/m);
       await emit(STAGING, "late");
       await eventually(

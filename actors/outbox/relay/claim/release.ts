@@ -1,11 +1,18 @@
-/** Ends a service's claim on an outbox, with or without the events that wait in it. */
+/** Ends a service's claim on an outbox, and discards or keeps the rows that came from another database. */
 import type { Connection } from "../../../../lib/postgres/connection.ts";
 import { readOutboxVersion } from "../../../../lib/postgres/outbox_version.ts";
 import { LOCKS, TURN } from "../statements.ts";
-import { readClaim, readDatabaseIdentity } from "./claim.ts";
-import { hasForeignRows, isSameDatabase, type Origin } from "./origin.ts";
+import { readClaim, readDatabaseIdentity, readStamps } from "./claim.ts";
+import {
+  type DatabaseIdentity,
+  isLocal,
+  isOwn,
+  isSameDatabase,
+  isSameServer,
+  isWrittenInCopy,
+  type Origin,
+} from "./origin.ts";
 
-/** What the next service would get. */
 export interface Contents {
   /** Events that no service has accepted, including refused ones. */
   waiting: number;
@@ -14,48 +21,97 @@ export interface Contents {
 }
 
 export interface Inspection extends Contents {
-  origin: Origin | null;
-  /** The database is not the one that was last relayed, or holds the rows of another. */
-  isCopy: boolean;
-  /** Its tables were created since it was last relayed. */
-  isRecreated: boolean;
+  /**
+   * `copy`: the database is not the one that was last relayed, or holds the rows of another.
+   * `restarted`: it has rows from before its server started, and no relay has reached it since. A physical copy at the
+   * same address looks like that too.
+   */
+  kind: "original" | "copy" | "restarted";
+  /** Where it was last relayed, if that was another database. */
+  copiedFrom: string | null;
+  /** The part of its contents that came from elsewhere, or from before the restart. */
+  foreign: Contents;
 }
 
-/** How many transactions ago a table's primary key was created. */
-const keyAge = (table: string): string =>
-  `(select age(xmin) from pg_catalog.pg_constraint where conrelid = '${table}'::regclass and contype = 'p')`;
+/** What becomes of the foreign rows. With `leave` they stay foreign, and `discard_all` also deletes the outbox's own. */
+export type Choice = "leave" | "keep" | "discard" | "discard_all";
 
-/**
- * The transactions that have emitted since a dump was restored. Such a restore, also a parallel one, creates a table's key
- * after it has loaded the rows. If the rows came after the schema, the claim is younger than its key, and this finds nothing.
- * $1 is false for a snapshot and a clone, whose keys may just have been rebuilt.
- */
-const OWN_BATCHES = `select c.batch from pylota.commits c, pylota.service s
-  where $1 and age(s.xmin) >= ${keyAge("pylota.service")} and age(c.xmin) < ${keyAge("pylota.commits")}`;
+/** A condition on the rows of `pylota.outbox` and `pylota.relayed`, with its values. */
+type Rows = [condition: string, values: string[]];
+
+const ALL: Rows = ["true", []], NONE: Rows = ["false", []];
+const stamped = (stamps: readonly string[]): Rows =>
+  stamps.length === 0 ? NONE : ["stamp in (select json_array_elements_text($1))", [JSON.stringify(stamps)]];
+
+interface Survey extends Pick<Inspection, "kind" | "copiedFrom"> {
+  here: DatabaseIdentity;
+  stamps: string[];
+  foreignStamps: string[];
+  foreign: Rows;
+}
 
 /** The newest commit always stays (`outbox.sql`). */
-const DISCARD = `with own as (${OWN_BATCHES}), events as (
-    delete from pylota.outbox o where not exists (select from own where own.batch = o.batch) returning 1
-  ), commits as (
-    delete from pylota.commits c where not exists (select from own where own.batch = c.batch)
-      and position < (select max(position) from pylota.commits)
-  ) select count(*) as events from events`;
+const DELETE_EMPTY_COMMITS = `delete from pylota.commits c
+  where not exists (select from pylota.outbox where batch = c.batch)
+    and position < (select max(position) from pylota.commits)`;
 
-async function countContents(connection: Connection): Promise<Contents> {
+const COPY =
+  "relayed_at, ordinal, service, receipt, tenant_id, id, tenant, owner, type, data, event_id, created_at, size";
+
+/** A relay's role has no grant to update a copy. */
+const restampCopies = (condition: string): string =>
+  `with old as (delete from pylota.relayed where ${condition} returning *)
+  insert into pylota.relayed (${COPY}, stamp) select ${COPY}, pylota.stamp() from old`;
+
+/** Events that were loaded without their rows of `pylota.commits` would never be read. They are queued like refused ones. */
+const QUEUE_ORPHANS =
+  `update pylota.outbox o set position = o.batch, retry_at = case when orphan.is_first then now() end
+  from (
+    select batch, place, owner is null or row_number() over (partition by tenant, owner order by batch, place) = 1
+        and not exists (select from pylota.outbox b where b.tenant = e.tenant and b.owner = e.owner and b.position is not null)
+      as is_first
+    from pylota.outbox e where position is null and not exists (select from pylota.commits where batch = e.batch)
+  ) orphan where o.batch = orphan.batch and o.place = orphan.place`;
+
+async function count(connection: Connection, [condition, values]: Rows): Promise<Contents> {
   const [row] = await connection.rows(
-    "select count(*) as waiting, (select count(*) from pylota.relayed) as relayed from pylota.outbox",
+    `select count(*) as waiting, (select count(*) from pylota.relayed where ${condition}) as relayed
+      from pylota.outbox where ${condition}`,
+    values,
   );
   return { waiting: Number(row!.waiting), relayed: Number(row!.relayed) };
+}
+
+async function survey(connection: Connection, address: string): Promise<Survey> {
+  const origin: Origin | null = (await readClaim(connection))?.origin ?? null;
+  const here = await readDatabaseIdentity(connection, address), stamps = await readStamps(connection, here);
+  const copiedFrom = origin === null || isSameDatabase(origin, here) ? null : origin.address;
+  const loaded = stamps.filter((stamp) => !isOwn(stamp, origin, here));
+  const kind = copiedFrom !== null || loaded.length > 0
+    ? "copy"
+    : origin === null || isSameServer(origin, here)
+    ? "original"
+    : "restarted";
+  const isClaimForeign = copiedFrom !== null || kind === "restarted";
+  const foreignStamps = isClaimForeign
+    ? stamps.filter((stamp) => !isWrittenInCopy(stamp, origin!, here))
+    : loaded;
+  // Without stamps, no row of a copy is known as its own.
+  const foreign = isClaimForeign && here.stamp === undefined ? ALL : stamped(foreignStamps);
+  return { kind, copiedFrom, here, stamps, foreignStamps, foreign };
 }
 
 /** @param address of the database, as `connection` has reached it @throws OlderOutbox, NewerOutbox */
 export async function inspectOutbox(connection: Connection, address: string): Promise<Inspection> {
   await readOutboxVersion(connection);
-  const origin = (await readClaim(connection))?.origin ?? null, contents = await countContents(connection);
-  if (origin === null) return { ...contents, origin, isCopy: false, isRecreated: false };
-  const here = await readDatabaseIdentity(connection, address);
-  const isCopy = !isSameDatabase(origin, here) || hasForeignRows(origin, here);
-  return { ...contents, origin, isCopy, isRecreated: origin.table !== here.table };
+  const { kind, copiedFrom, foreign: rows } = await survey(connection, address);
+  const foreign = await count(connection, rows), isHarmless = foreign.waiting + foreign.relayed === 0;
+  return {
+    ...await count(connection, ALL),
+    kind: kind === "restarted" && isHarmless ? "original" : kind,
+    copiedFrom,
+    foreign,
+  };
 }
 
 /**
@@ -64,17 +120,35 @@ export async function inspectOutbox(connection: Connection, address: string): Pr
  */
 export async function releaseOutbox(
   connection: Connection,
-  { discard, isRecreated }: { discard: boolean; isRecreated: boolean },
+  address: string,
+  choice: Choice,
 ): Promise<Contents & { service: string | null; discarded: number }> {
   let discarded = 0;
   await connection.run("begin isolation level read committed");
-  if (discard) {
-    await connection.run(`select pg_catalog.pg_advisory_xact_lock(${LOCKS}, ${TURN})`);
-    discarded = Number((await connection.rows(DISCARD, [`${isRecreated}`]))[0]!.events);
-    await connection.run("delete from pylota.relayed");
+  await connection.run(`select pg_catalog.pg_advisory_xact_lock(${LOCKS}, ${TURN})`);
+  const { here, stamps, foreignStamps, foreign } = await survey(connection, address);
+  if (choice === "discard" || choice === "discard_all") {
+    const [condition, values] = choice === "discard" ? foreign : ALL;
+    const [row] = await connection.rows(
+      `with copies as (delete from pylota.relayed where ${condition}),
+        events as (delete from pylota.outbox where ${condition} returning 1) select count(*) as events from events`,
+      values,
+    );
+    discarded = Number(row!.events);
+    await connection.run(DELETE_EMPTY_COMMITS);
   }
+  // Without a claim, only rows with this database's stamp are its own.
+  const adopted = stamps.filter((stamp) =>
+    !isLocal(stamp, here) && (choice === "keep" || !foreignStamps.includes(stamp))
+  );
+  if (adopted.length > 0) {
+    const [condition, values] = stamped(adopted);
+    await connection.rows(`update pylota.outbox set stamp = pylota.stamp() where ${condition}`, values);
+    await connection.rows(restampCopies(condition), values);
+  }
+  if (choice === "keep") await connection.run(QUEUE_ORPHANS);
   const [claim] = await connection.rows<{ id: string }>("delete from pylota.service returning id");
-  const left = await countContents(connection);
+  const left = await count(connection, ALL);
   await connection.run("commit");
   return { service: claim?.id ?? null, discarded, ...left };
 }

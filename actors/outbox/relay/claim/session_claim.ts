@@ -1,9 +1,16 @@
-/** Keeps a relay's session from taking the events of another service, and records the origin of those that it takes. */
+/** Keeps a relay's session from taking the events of another service or database, and records the origin of its own. */
 import type { Connection } from "../../../../lib/postgres/connection.ts";
 import { CopiedOutbox, OtherService } from "../../../../lib/postgres/faults.ts";
 import { asciiJson, type TurnRow } from "../statements.ts";
-import { type Claim, parseClaim, readDatabaseIdentity } from "./claim.ts";
-import { type Origin, type Relayer, whyCopy } from "./origin.ts";
+import { type Claim, parseClaim, readDatabaseIdentity, readStamps } from "./claim.ts";
+import {
+  type DatabaseIdentity,
+  FOREIGN_ROWS,
+  nextOrigin,
+  type Origin,
+  type Relayer,
+  whyCopy,
+} from "./origin.ts";
 
 export interface OriginSource {
   /** Of the database, as the relay reaches it. */
@@ -20,14 +27,22 @@ const INSERT = "insert into pylota.service (id) values ($1) on conflict (is_only
 
 /** A relay has no grant to update the row. Nothing changes if the claim was released meanwhile. */
 const RECORD = `with old as (delete from pylota.service where id = $1 returning id)
-  insert into pylota.service (id, origin, ids) select id, $2, $3 from old`;
+  insert into pylota.service (id, origin) select id, $2 from old`;
 
 /** The address is not among them, because relays may reach one server at different addresses. */
-const RECORDED_FIELDS = ["store", "environment", "table", "database", "started_at", "ids"] as const;
+const RECORDED_FIELDS = [
+  "store",
+  "environment",
+  "table",
+  "database",
+  "started_at",
+  "stamp",
+  "foreign",
+] as const;
 
 export class SessionClaim {
-  /** Whether a turn should count the rows of `pylota.ids`. */
-  countsIds = false;
+  /** As of the last successful check. Null: the relay does not know its service's store. */
+  #origin: Origin | null = null;
   #relayer: Relayer | null = null;
   /** Everything that the last successful check depended on. */
   #checked = "";
@@ -39,6 +54,26 @@ export class SessionClaim {
   /** Runs before a turn, because the service's store may need the pooled session that a turn holds. */
   async identifyRelayer(): Promise<void> {
     this.#relayer = await this.source?.relayer() ?? null;
+  }
+
+  /** Whether the tables have the column `stamp`, as of the last successful check. */
+  get hasStamps(): boolean {
+    return this.#origin?.stamp !== undefined;
+  }
+
+  /** Whether all these stamps are known as the outbox's own. If not, the next `check` looks at every row. */
+  owns(stamps: readonly (string | null | undefined)[]): boolean {
+    const origin = this.#origin;
+    if (stamps.every((stamp) => !stamp || stamp === origin?.stamp || origin?.adopted?.includes(stamp))) {
+      return true;
+    }
+    this.#checked = "";
+    return false;
+  }
+
+  /** Outside a turn: finds foreign rows that no turn would read, and leaves them to the next `check`. */
+  async scan(): Promise<void> {
+    if (this.#origin !== null) this.owns(await readStamps(this.connection, this.#origin));
   }
 
   /** For a relay that has not got the turn. @throws CopiedOutbox, OtherService */
@@ -53,7 +88,7 @@ export class SessionClaim {
    * @throws CopiedOutbox, OtherService
    */
   async check(turn: TurnRow): Promise<boolean> {
-    const inputs = JSON.stringify([turn.file, turn.claim, turn.ids, this.#relayer]);
+    const inputs = JSON.stringify([turn.file, turn.claim, this.#relayer]);
     if (inputs === this.#checked) return true;
     const claim = parseClaim(turn.claim!);
     if (claim === null) {
@@ -61,32 +96,34 @@ export class SessionClaim {
       this.#checked = "";
       return false;
     }
-    const now = await this.#judge(claim);
-    this.countsIds = now !== null && now.ids !== null;
-    if (now !== null) await this.#record(claim, now);
+    const here = await this.#judge(claim), { origin } = claim;
+    if (here !== null) {
+      const now = nextOrigin(origin, here, this.#relayer!, await readStamps(this.connection, here));
+      // Foreign stamps are recorded first, so that a restart of the server does not make them look like its earlier ones.
+      if (await this.#record(origin, now)) return false;
+      if (now.foreign?.length) throw new CopiedOutbox(FOREIGN_ROWS);
+      this.#origin = now;
+    }
     this.#checked = inputs;
     return false;
   }
 
-  /** @returns the present origin. Null: the relay does not know its service's store. */
-  async #judge({ service, origin }: Claim): Promise<Origin | null> {
+  /** @returns which database this is. Null: the relay does not know its service's store. */
+  async #judge({ service, origin }: Claim): Promise<DatabaseIdentity | null> {
     const relayer = this.#relayer;
-    const now = relayer === null
-      ? null
-      : { ...relayer, ...await readDatabaseIdentity(this.connection, this.source!.address) };
-    const reason = origin && now && whyCopy(origin, now, now);
+    const here = relayer && await readDatabaseIdentity(this.connection, this.source!.address);
+    const reason = origin && here && whyCopy(origin, here, relayer!);
     if (reason) throw new CopiedOutbox(reason);
     if (service !== this.service) throw new OtherService(service);
-    return now;
+    return here;
   }
 
-  async #record({ origin }: Claim, now: Origin): Promise<void> {
-    const isDue = !origin ||
-      JSON.stringify(now) !== this.#recorded && RECORDED_FIELDS.some((field) => origin[field] !== now[field]);
-    const { ids, ...rest } = now;
-    if (isDue) {
-      await this.connection.rows(RECORD, [this.service, asciiJson(rest), ids === null ? null : `${ids}`]);
-    }
-    this.#recorded = JSON.stringify(now);
+  /** @returns whether it has changed the claim */
+  async #record(origin: Origin | null, now: Origin): Promise<boolean> {
+    const summary = (of: Origin): string => JSON.stringify(RECORDED_FIELDS.map((field) => of[field]));
+    const isDue = origin === null || summary(now) !== this.#recorded && summary(now) !== summary(origin);
+    if (isDue) await this.connection.rows(RECORD, [this.service, asciiJson(now)]);
+    this.#recorded = summary(now);
+    return isDue;
   }
 }

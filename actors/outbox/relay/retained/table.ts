@@ -1,7 +1,8 @@
 /** The table `pylota.relayed`, which retains relayed events. Every method runs in a turn; `session.ts` describes them. */
 import { ulidFloor } from "../../../../lib/ids.ts";
 import { MAX_RETAINED_MS, type Receipt } from "../session.ts";
-import { arrayOf, FRONT, type Query } from "../statements.ts";
+import type { SessionClaim } from "../claim/session_claim.ts";
+import { arrayOf, byStamps, FRONT, type Query } from "../statements.ts";
 import type { RetainedAges } from "./ages.ts";
 
 /** One statement deletes or moves about so many events, and never a part of a turn. */
@@ -36,7 +37,8 @@ const TENANTS = `select distinct tenant_id from pylota.relayed where relayed_at 
  * If no receipt survives, the receipts may just have expired. Events are dropped for that only if two clocks agree on
  * their age: the database's, and the one in their receipt, which is compared with the ULID $4.
  */
-const REQUEUE = `with lost as (
+const REQUEUE = byStamps((stamp) =>
+  `with lost as (
     delete from pylota.relayed where relayed_at > ${SURVIVED} and relayed_at >= coalesce(
       (select relayed_at from pylota.relayed order by relayed_at desc offset ${EVENTS_AT_ONCE} limit 1), '-infinity'
     ) returning *
@@ -51,7 +53,8 @@ const REQUEUE = `with lost as (
         or abs(extract(epoch from now() - relayed_at)) * 1000 < ${MAX_RETAINED_MS}
     )
     returning 1
-  ) select count(*) as events from queued`;
+  ) select count(*) as events, (select json_agg(distinct ${stamp}) from lost e) as stamps from queued`
+);
 
 /** Only an owner's first event is due, or a turn would take the owner's events twice. */
 const ONLY_FIRST_IS_DUE = `update pylota.outbox o set retry_at = null where retry_at is not null and exists (
@@ -60,21 +63,24 @@ const ONLY_FIRST_IS_DUE = `update pylota.outbox o set retry_at = null where retr
   )`;
 
 /** Deletes turns that are $2 ms old by the database's clock, which counts up to $3, and all up to the turn ($4, $5). */
-const EXPIRE = `with expired as (
-    delete from pylota.relayed where relayed_at > $1 and relayed_at <= least(
+const EXPIRE = byStamps((stamp) =>
+  `with expired as (
+    delete from pylota.relayed e where relayed_at > $1 and relayed_at <= least(
       greatest(
         least(now(), to_timestamp($3::float8 / 1000)) - $2::float8 * interval '1 ms',
         (select relayed_at from pylota.relayed where relayed_at = $4 and receipt = $5 limit 1)
       ),
       (select relayed_at from pylota.relayed where relayed_at > $1 order by relayed_at offset ${EVENTS_AT_ONCE} limit 1)
-    ) returning relayed_at
-  ) select count(*) as events, to_json(max(relayed_at) filter (where relayed_at < now())) #>> '{}' as floor,
+    ) returning relayed_at, ${stamp} as stamp
+  ) select count(*) as events, json_agg(distinct stamp) as stamps,
+    to_json(max(relayed_at) filter (where relayed_at < now())) #>> '{}' as floor,
     extract(epoch from clock_timestamp()) * 1000 as now,
     (
       select json_build_object('relayed_at', relayed_at, 'receipt', receipt) from pylota.relayed
         where relayed_at > $1 order by relayed_at desc limit 1
     ) as newest
-  from expired`;
+  from expired`
+);
 
 export interface RetentionClocks {
   ages: RetainedAges;
@@ -86,7 +92,11 @@ export class RetainedTable {
   /** All rows up to this time are deleted. Statements start here, and so skip what a long transaction keeps alive. */
   #floor = "-infinity";
 
-  constructor(readonly query: Query, readonly service: string, readonly clocks: RetentionClocks) {}
+  constructor(
+    readonly query: Query,
+    readonly claim: Pick<SessionClaim, "service" | "hasStamps" | "owns">,
+    readonly clocks: RetentionClocks,
+  ) {}
 
   /** After the database's clock went back, another relay may have added rows below the floor. */
   resetFloor(): void {
@@ -100,7 +110,7 @@ export class RetainedTable {
 
   /** Copies events that are about to be deleted. @param keys the arrays of their batches and of their places */
   async add(keys: readonly string[], { id, tenants }: Receipt): Promise<void> {
-    await this.query(ADD, [...keys, arrayOf(tenants), this.service, id, this.#floor]);
+    await this.query(ADD, [...keys, arrayOf(tenants), this.claim.service, id, this.#floor]);
   }
 
   async tenantsAfter(surviving: readonly string[]): Promise<string[]> {
@@ -108,27 +118,43 @@ export class RetainedTable {
     return rows.map(({ tenant_id }) => tenant_id!);
   }
 
-  /** If lost events remain, the last receipt is still stale. So nothing is sent before further calls have moved them all. */
-  async requeue(surviving: readonly string[], deletedTenants: readonly string[]): Promise<number> {
+  /**
+   * If lost events remain, the last receipt is still stale. So nothing is sent before further calls have moved them all.
+   * @returns null if it has met a foreign row. Roll the turn back then.
+   */
+  async requeue(surviving: readonly string[], deletedTenants: readonly string[]): Promise<number | null> {
     const oldest = ulidFloor(this.clocks.now() - MAX_RETAINED_MS);
-    const [row] = await this.query(REQUEUE, [
+    const [row] = await this.query(REQUEUE(this.claim.hasStamps), [
       arrayOf(surviving),
       arrayOf(deletedTenants),
-      this.service,
+      this.claim.service,
       oldest,
     ]);
+    if (!this.#areOwn(row!)) return null;
     await this.query(ONLY_FIRST_IS_DUE);
     return Number(row!.events);
   }
 
-  async expire(ageMs: number): Promise<boolean> {
+  /** @returns null as `requeue` does */
+  async expire(ageMs: number): Promise<boolean | null> {
     const { ages } = this.clocks,
       { relayed_at = "-infinity", receipt = "" } = ages.newestOlderThan(ageMs) ?? {};
     // The database's clock may have been wrong from the start, so it never ends the long retention of unconfirmed events.
     const latest = ageMs < MAX_RETAINED_MS ? ages.steadyNow : -Infinity;
-    const [row] = await this.query(EXPIRE, [this.#floor, `${ageMs}`, `${latest}`, relayed_at, receipt]);
+    const [row] = await this.query(EXPIRE(this.claim.hasStamps), [
+      this.#floor,
+      `${ageMs}`,
+      `${latest}`,
+      relayed_at,
+      receipt,
+    ]);
+    if (!this.#areOwn(row!)) return null;
     ages.observe(Number(row!.now), JSON.parse(row!.newest ?? "null"));
     this.#floor = row!.floor ?? this.#floor;
     return Number(row!.events) > EVENTS_AT_ONCE;
+  }
+
+  #areOwn({ stamps }: Record<string, string | null>): boolean {
+    return this.claim.owns(JSON.parse(stamps ?? "[]"));
   }
 }

@@ -1,14 +1,14 @@
 /** Every kind of copy of an outbox's database, against every kind of service. */
 import assert from "node:assert/strict";
 import type { Relayer } from "../../../../actors/outbox/relay/claim/origin.ts";
-import { inspectOutbox, releaseOutbox } from "../../../../actors/outbox/relay/claim/release.ts";
 import { Queue } from "../../../../actors/outbox/relay/queue.ts";
 import { RetainedAges } from "../../../../actors/outbox/relay/retained/ages.ts";
 import { installSql } from "../../../../cli/commands/outbox.ts";
-import { RELEASES } from "../../../support/releases.ts";
+import { lastRelease } from "../../../support/releases.ts";
 import { shownAddress } from "../../../../lib/postgres/address.ts";
 import { pgFaultOf } from "../../../../lib/postgres/faults.ts";
 import { postgresPorts } from "../../../support/postgres_ports.ts";
+import { json, pmail } from "../../../cli/support.ts";
 import { inFolder } from "../../../support/folder.ts";
 import { PgServer } from "../../../support/postgres.ts";
 import { psql } from "../../../support/psql.ts";
@@ -19,6 +19,14 @@ import { releasedSql } from "./released_sql.ts";
 const PRODUCTION = { service: "production-key", store: "production-store", environment: "Prödüction ✓" };
 const STAGING = { service: "staging-key", store: "staging-store", environment: "staging" };
 const EMIT = (n) => `select pylota.emit('customer_42', 'order-1', 'order.paid', '{"n": ${n}}');`;
+const COPY = (n) =>
+  `insert into pylota.relayed (relayed_at, ordinal, service, receipt, tenant_id, id, tenant, type, data, created_at, size)
+  values (now() - interval '1 hour', 1, 'any', 'chain.receipt', 'ten_1', gen_random_uuid(), 'customer_42', 'order.paid',
+    '{"n": ${n}}', now(), 400);`;
+/** What a relay leaves of an event that it has sent. */
+const RELAYED = (n) => `set search_path = pg_catalog; ${COPY(n)}`;
+const COPIES = "select string_agg(data ->> 'n', ',' order by relayed_at) from pylota.relayed";
+const TRUNCATE = "truncate pylota.outbox, pylota.commits, pylota.relayed, pylota.service, pylota.ids;";
 const WAITING = "select string_agg(data ->> 'n', ',' order by place) from pylota.outbox";
 
 /** What a relay's first turn finds: how many events, or its fault. */
@@ -53,11 +61,11 @@ const stepsOf = (sql: string): string[] =>
     /^(?=-- (?:Data for )?Name: .*Type: (?:TABLE DATA|CONSTRAINT|TRIGGER);)/m,
   );
 
-/** A database with one waiting event, which production has claimed. */
+/** A database with one waiting event and one copy, which production has claimed. */
 async function production(w: World, sql = installSql({})): Promise<string> {
   await psql(w.server.url(), "create database shop");
   const url = w.server.url("shop");
-  await psql(url, sql + EMIT(1));
+  await psql(url, sql + EMIT(1) + RELAYED(0));
   assert.equal(await firstTurn(w, url, PRODUCTION), 1);
   return url;
 }
@@ -68,14 +76,16 @@ async function restored(server: PgServer, database: string, sql: string): Promis
   return server.url(database);
 }
 
-async function discard(w: World, url: string) {
-  const connection = await w.open(url),
-    { isCopy, isRecreated } = await inspectOutbox(connection, shownAddress(url));
-  return { isCopy, ...await releaseOutbox(connection, { discard: true, isRecreated }) };
+const release = (url: string, ...options: string[]) =>
+  json({}, ["outbox", "release", "--postgres", url, ...options]);
+
+async function refusal(url: string, ...options: string[]): Promise<string> {
+  const { stderr } = await pmail({}, "outbox", "release", "--postgres", url, "--json", ...options);
+  return JSON.parse(stderr).error.code;
 }
 
 Deno.test(
-  "outbox copies: only another store in another database or environment takes nothing",
+  "outbox copies: a claim is continued only by its store, or by its environment on the same server",
   postgres,
   outbox(async (w) => {
     const shop = await production(w), sql = await dump(shop);
@@ -108,7 +118,8 @@ Deno.test(
           store: (store ? STAGING : PRODUCTION).store,
           environment: (environment ? STAGING : PRODUCTION).environment,
         };
-        const expected = store && (isCopy || environment) ? "looks_like_copy" : service ? "other_service" : 1;
+        const isRefused = store ? isCopy || restarts || environment : isCopy && environment;
+        const expected = isRefused ? "looks_like_copy" : service ? "other_service" : 1;
         assert.equal(
           await firstTurn(w, url, claimant, address),
           expected,
@@ -117,6 +128,26 @@ Deno.test(
         await admin.run("delete from pylota.service; insert into pylota.service table claim");
       }
     }
+
+    // The snapshot has production's ids, so only the server's start tells their rows apart.
+    const staging = snapshot.url("shop");
+    await psql(staging, EMIT(2));
+    assert.equal((await release(staging, "--discard")).discarded, 1);
+    assert.deepEqual([await psql(staging, WAITING), await psql(staging, COPIES)], ["2", ""]);
+    assert.equal(await firstTurn(w, staging, STAGING), 1);
+    await psql(staging, await dump(shop, "--data-only", "--disable-triggers", "--table=pylota.outbox"));
+    for (const _ of ["before its restart", "after it"]) {
+      assert.equal(await firstTurn(w, staging, STAGING), "looks_like_copy");
+      await snapshot.stop().then(() => snapshot.go());
+    }
+
+    // No relay has recorded the original's restart, so a snapshot at its address would look the same.
+    assert.equal(await refusal(shop, "--yes"), "choice_needed");
+    assert.equal(await refusal(shop, "--discard"), "not_a_copy");
+    // An event from a start that no relay has seen is still the outbox's own.
+    await psql(shop, EMIT(3));
+    await w.server.stop().then(() => w.server.go());
+    assert.equal(await firstTurn(w, shop, PRODUCTION), 2);
   }, {}),
 );
 
@@ -151,89 +182,142 @@ Deno.test(
 );
 
 Deno.test(
-  "outbox copies: rows that are loaded into staging's own tables stop its running relay",
+  "outbox copies: a running relay neither sends nor deletes rows that are loaded into its tables",
   postgres,
   outbox(async (w) => {
-    const rows = await dump(
-      await production(w),
-      "--data-only",
-      "--disable-triggers",
-      "--exclude-table=pylota.service",
-    );
-    const app = await w.open(), url = w.server.url();
-    await app.run("truncate pylota.ids"); // as after a dump of the schema alone
-    w.relay({ relayer: async () => STAGING });
+    const shop = await production(w), url = w.server.url(), app = await w.open();
+    const rowsOf = (...tables: string[]): Promise<string> =>
+      dump(shop, "--data-only", "--disable-triggers", ...tables.map((table) => `--table=pylota.${table}`));
+    const clocks = { ages: new RetainedAges(postgresPorts.clock), now: postgresPorts.now };
+    const source = { address: shownAddress(url), relayer: async () => STAGING };
+    const events = await rowsOf("outbox"), copies = await rowsOf("relayed");
+    const committed = `${events} insert into pylota.commits values (nextval('pylota.places'), 1);`;
+    const inTurn = (queue: Queue, work: () => Promise<unknown>) => queue.take("none").then(work);
+    const cases: [string, string, (queue: Queue, load: () => Promise<string>) => Promise<unknown>][] = [
+      ["a new event", committed, (_, load) => load()],
+      [
+        "a refused event",
+        `${events} update pylota.outbox set position = 1, retry_at = now();`,
+        async (queue, load) => {
+          await load();
+          assert.deepEqual(await queue.take("due").catch(pgFaultOf), "looks_like_copy");
+        },
+      ],
+      ["an event without its commit", events, (queue, load) => load().then(() => queue.state())],
+      ["an old copy", copies, (queue, load) => load().then(() => inTurn(queue, () => queue.expire(0)))],
+      ["a lost copy", copies, (queue, load) => load().then(() => inTurn(queue, () => queue.requeue([], [])))],
+      ["an event in an extended turn", committed, async (queue, load) => {
+        await inTurn(queue, () => queue.extend());
+        await load();
+        assert.equal(await queue.takeNew(10), null);
+        await queue.leave();
+      }],
+    ];
     await app.run("select setval('pylota.places', 100)");
-    await emit(app, "order-1", { n: 2 });
-    await drained(app);
-    await app.run(installSql({}));
-    await emit(app, "order-1", { n: 3 });
-    await drained(app);
-    await psql(url, rows);
-    await eventually("it stops", () => w.told()?.fault === "looks_like_copy");
-    const { isCopy, discarded, waiting } = await discard(w, url);
-    assert.deepEqual({ isCopy, discarded, waiting }, { isCopy: true, discarded: 1, waiting: 0 });
-    await emit(app, "order-1", { n: 4 });
-    await drained(app);
-    assert.deepEqual(await numbersOf(w, "order-1"), [2, 3, 4]);
+    for (const [what, rows, meet] of cases) {
+      const session = await w.open(), queue = await Queue.over(session, STAGING.service, clocks, source);
+      await eventually("the last session has left", () => queue.take("next"));
+      await queue.leave();
+      await meet(queue, () => psql(url, rows));
+      if (what !== "a refused event") {
+        assert.equal(await queue.take("next").catch(pgFaultOf), "looks_like_copy", what);
+      }
+      session.close();
+      assert.equal(await psql(url, WAITING) + await psql(url, COPIES), rows === copies ? "0" : "1", what);
+      await release(url, "--discard");
+      await app.run("delete from pylota.commits");
+    }
   }),
 );
 
 Deno.test(
-  "outbox copies: every later refresh stops staging again, also one that drops nothing",
+  "outbox copies: however a copy was made, nothing is taken, and --discard keeps exactly its own rows",
   postgres,
   outbox(async (w) => {
-    const shop = await production(w, await releasedSql(RELEASES["0.14.0"]!) + installSql({}));
-    const url = await restored(w.server, "staging", await dump(shop));
+    const shop = await production(w), url = w.server.url("staging");
+    await restored(w.server, "installed", installSql({}) + "select setval('pylota.places', 100);");
+    await restored(w.server, "older", await releasedSql(lastRelease([])) + EMIT(1) + COPY(0));
+    const admin = await w.open();
     await inFolder(async (folder) => {
-      for (const format of ["plain", "custom"]) {
-        for (const options of [[], ["--data-only"], ["--inserts"], ["--exclude-table=pylota.service"]]) {
-          assert.equal((await discard(w, url)).isCopy, true);
-          assert.equal(await firstTurn(w, url, STAGING), 0);
-          await psql(shop, EMIT(2));
-          const file = `${folder}/dump`;
-          await dump(shop, `--format=${format}`, `--file=${file}`, ...options);
-          // Both programs report what exists already, and carry on.
-          await runProgram(format === "plain" ? "psql" : "pg_restore", [
-            `--dbname=${url}`,
-            format === "plain" ? `--file=${file}` : file,
+      const archive = `${folder}/dump`;
+      const load = async (from: string, ...options: string[]): Promise<void> => {
+        await dump(from, "--format=custom", `--file=${archive}`, ...options);
+        // It reports what exists already, and carries on.
+        await runProgram("pg_restore", [`--dbname=${url}`, "--jobs=3", "--disable-triggers", archive]);
+      };
+      const rows = () => load(shop, "--data-only");
+      const copies: [kind: string, template: string, make: () => Promise<unknown>][] = [
+        ["a parallel restore", "template0", () => load(shop)],
+        ["a dump on top of the tables", "installed", async () => {
+          await runProgram("psql", [
+            url,
+            `--file=${await dump(shop, `--file=${archive}`).then(() => archive)}`,
           ]);
-          assert.notEqual(await psql(url, WAITING), "", `${format} ${options}`);
-          assert.equal(await firstTurn(w, url, STAGING), "looks_like_copy", `${format} ${options}`);
-        }
+        }],
+        ["a data-only dump", "installed", rows],
+        ["a data-only dump after a truncation", "installed", () => psql(url, TRUNCATE).then(rows)],
+        ["single tables", "installed", () => load(shop, "--data-only", "-t", "pylota.(outbox|relayed)")],
+        ["the rows of version 6", "installed", () => load(w.server.url("older"), "--data-only")],
+        ["a template's clone", "shop", async () => {}],
+        ["a dump of a released outbox", "template0", () => release(shop, "--yes").then(() => load(shop))],
+        ["a clone of an outbox without a claim", "shop", async () => {}],
+      ];
+      for (const [kind, template, make] of copies) {
+        await admin.run("drop database if exists staging with (force)");
+        await admin.run(`create database staging template ${template}`);
+        if (template === "installed") assert.equal(await firstTurn(w, url, STAGING), 0);
+        await make();
+        await psql(url, EMIT(2) + RELAYED(3));
+        assert.equal(await firstTurn(w, url, STAGING), "looks_like_copy", kind);
+        assert.equal(await refusal(url, "--yes"), "choice_needed", kind);
+        assert.equal((await release(url, "--discard")).discarded, 1, kind);
+        assert.deepEqual([await psql(url, WAITING), await psql(url, COPIES)], ["2", "3"], kind);
+        assert.equal(await firstTurn(w, url, STAGING), 1, kind);
       }
     });
   }),
 );
 
 Deno.test(
-  "outbox copies: discarding keeps only what is certainly the copy's own",
+  "outbox copies: --keep sends a copy's events in order, also those that came without their commits",
   postgres,
   outbox(async (w) => {
-    const shop = await production(w), sql = await dump(shop);
-    const schema = await dump(shop, "--schema-only"),
-      rows = await dump(shop, "--data-only", "--disable-triggers");
-    await psql(shop, `reindex schema concurrently pylota; ${EMIT(1)}`);
-    await psql(w.server.url(), "create database clone template shop");
-    // A parallel restore may finish all other tables before it loads this one.
-    const steps = stepsOf(sql),
-      isLate = (step: string): boolean => /^-- (Data for )?Name: commits\b/.test(step);
-    const parallel = [...steps.filter((step) => !isLate(step)), ...steps.filter(isLate)].join("");
-    const copies = [
-      [await restored(w.server, "parallel", parallel), "2"],
-      [await restored(w.server, "plain", sql), "2"],
-      [await restored(w.server, "atomic", `begin;\n${sql}\ncommit;`), "2"],
-      [await restored(w.server, "masked", `${sql}\nupdate pylota.outbox set data = '{"n": 1}';`), "2"],
-      [await restored(w.server, "two_steps", schema + rows), ""],
-      [w.server.url("clone"), ""],
-    ];
-    for (const [url, left] of copies) {
-      await psql(url!, EMIT(2));
-      assert.equal((await discard(w, url!)).isCopy, true, url);
-      assert.equal(await psql(url!, WAITING), left, url);
-      await psql(url!, EMIT(3));
-      assert.equal(await firstTurn(w, url!, STAGING), left ? 2 : 1, url);
+    const shop = await production(w), url = w.server.url(), app = await w.open();
+    await psql(shop, EMIT(2));
+    await psql(url, await dump(shop, "--data-only", "--disable-triggers", "--table=pylota.(outbox|relayed)"));
+    await app.run("select setval('pylota.places', 100)");
+    await emit(app, "order-1", { n: 3 });
+    assert.equal(await firstTurn(w, url, STAGING), "looks_like_copy");
+    assert.equal((await pmail({}, "outbox", "release", "--keep", "--discard", "--postgres", url)).code, 2);
+    const { waiting, relayed } = await release(url, "--keep");
+    assert.deepEqual([waiting, relayed], [3, 1]);
+    w.relay();
+    await drained(app);
+    assert.deepEqual(await numbersOf(w, "order-1"), [1, 2, 3]);
+    assert.deepEqual(w.failures, []);
+  }),
+);
+
+Deno.test(
+  "outbox copies: the rows of version 6 are the upgraded database's own, unless it is a copy",
+  postgres,
+  outbox(async (w) => {
+    const shop = await production(w, await releasedSql(lastRelease([])));
+    for (const name of ["staging", "unchanged"]) {
+      await psql(w.server.url(), `create database ${name} template shop`);
     }
+    const staging = w.server.url("staging"), unchanged = w.server.url("unchanged");
+    for (const url of [shop, staging]) await psql(url, installSql({}) + EMIT(2));
+    const moved = await restored(w.server, "moved", await dump(shop));
+    for (const url of [shop, moved]) assert.equal(await firstTurn(w, url, PRODUCTION), 2, url);
+    for (const [url, left] of [[staging, "2"], [unchanged, ""]] as const) {
+      assert.equal(await firstTurn(w, url, STAGING), "looks_like_copy");
+      await release(url, "--discard");
+      assert.deepEqual([await psql(url, WAITING), await psql(url, COPIES)], [left, ""]);
+    }
+    // Rows that have moved with a claim stay the outbox's own without it.
+    await release(moved, "--yes");
+    assert.equal(await firstTurn(w, moved, STAGING), 2);
   }),
 );
 

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { RELEASES } from "../../../support/releases.ts";
 import { readOutboxVersion } from "../../../../lib/postgres/outbox_version.ts";
 import { json } from "../../../cli/support.ts";
-import { eventually } from "../../../support/within.ts";
+import { eventually, within } from "../../../support/within.ts";
 import { drained, emit, numbersOf, outbox, postgres } from "./outbox_world.ts";
 import { releasedSql } from "./released_sql.ts";
 
@@ -16,6 +16,7 @@ const WITHOUT_OUTBOX = ["0.2.0", "0.3.0"];
 const REFUSE = `update pylota.outbox o set position = c.position, refused_at = now(), retry_at = now(),
     refusal = '{"code": "invalid_request", "message": "The type is unknown.", "fix": "Register it."}'
   from pylota.commits c where c.batch = o.batch;`;
+const INSTALLER_WAITS = "select from pg_stat_activity where wait_event = 'PgSleep'";
 const CONTENTS = `select (select json_agg(o order by place) from pylota.outbox o) as events,
   (select json_agg(c order by position) from pylota.commits c) as commits,
   (select json_agg(s) from pylota.service s) as service`;
@@ -56,14 +57,19 @@ for (const [index, [release, commit]] of Object.entries(RELEASES).entries()) {
 
       await app.run("begin isolation level repeatable read");
       await emit(app, "order-1", { n: 3 });
-      await json({ PM_OUTBOX: w.server.url("postgres", installer) }, ["outbox", "install"]);
+      // The new column waits for the open transaction, and lets that one and others emit meanwhile.
+      const installing = json({ PM_OUTBOX: w.server.url("postgres", installer) }, ["outbox", "install"]);
+      await eventually("the installer waits", async () => (await admin.rows(INSTALLER_WAITS)).length > 0);
+      await within("another transaction emits", emit(admin, "order-2", { n: 101 }));
       await emit(app, "order-1", { n: 4 });
-      await app.run(`commit; begin isolation level serializable;
+      await app.run("commit");
+      await within("it is installed", installing);
+      await app.run(`begin isolation level serializable;
       select pylota.emit('customer_42', 'order-1', 'order.paid', '{"n": 5}'::jsonb, channels => array['eu']);
       select pylota.emit('customer_42', 'order-1', 'order.paid', '{"n": 6}', headers => '{"X-Shop": "7"}'); commit`);
       await drained(admin);
       assert.deepEqual(await numbersOf(w, "order-1"), [1, 2, 3, 4, 5, 6]);
-      assert.deepEqual(sent.toSorted((a, b) => a - b), [1, 2, 3, 4, 5, 6, 100]);
+      assert.deepEqual(sent.toSorted((a, b) => a - b), [1, 2, 3, 4, 5, 6, 100, 101]);
       assert.deepEqual((await w.arrived()).at(-1)!.headers, { "X-Shop": "7" });
       assert.equal(w.failures.length, isServed ? 0 : 1, w.failures.join("\n"));
     }),
