@@ -8,6 +8,7 @@ import {
 } from "../actors/outbox/relay/service.ts";
 import type { ApiError, FieldError } from "../lib/errors.ts";
 import { readJson } from "../lib/json/json.ts";
+import { DEFAULT_RETAINED_MS } from "../lib/postgres/outbox_retention.ts";
 import type { Api } from "./api.ts";
 
 export class RemoteService implements RelayService {
@@ -55,6 +56,10 @@ export class RemoteService implements RelayService {
 
   async check(receipt: string, tenants: readonly string[]): Promise<ReceiptCheck> {
     const response = await this.api.call("POST", "/v1/relay/check", { receipt, tenants });
-    return { surviving: response.surviving, deletedTenants: response.deleted_tenants };
+    return {
+      surviving: response.surviving,
+      deletedTenants: response.deleted_tenants,
+      keepMs: response.keep_ms ?? DEFAULT_RETAINED_MS,
+    };
   }
 }

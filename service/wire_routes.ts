@@ -83,6 +83,7 @@ export function wireServices(foundation: Foundation, parts: RouteParts): Service
       svixJwtSecret: config.svixJwtSecret?.bytes,
       bodyDeadlineMs: BODY_DEADLINE_MS,
       rates: config.rates,
+      outboxKeepMs: config.outboxKeepMs,
       version: RELEASE,
       environmentName: config.envName ?? config.env,
       environment: config.envName ?? config.env[0]!.toUpperCase() + config.env.slice(1),
@@ -160,7 +161,10 @@ export async function wireRelays(
       activity: services.background.activity("outbox_relay", watching),
       send: makeRelayedEvents(services, limiter),
       check: (receipt, tenants) =>
-        services.away.unless("read", () => checkReceipt(services.kv, receipt, tenants)),
+        services.away.unless(
+          "read",
+          () => checkReceipt(services.kv, receipt, tenants, { keepMs: config.outboxKeepMs }),
+        ),
       tell: (state) => services.outboxes.tell(state),
       failed(what, error, reason) {
         const fix = reason === "older_outbox" ? "run_outbox_install" : undefined;

@@ -11,6 +11,7 @@
 import { ApiError, invariant } from "../../lib/errors.ts";
 import type { GivenId, Ids, TenantId } from "../../lib/ids.ts";
 import type { JsonText } from "../../lib/json/json.ts";
+import { DEFAULT_RETAINED_MS, MAX_RETAINED_MS } from "../../lib/postgres/outbox_retention.ts";
 import type { Committer } from "../../lib/store/commit/committer.ts";
 import type { Key } from "../../lib/store/key.ts";
 import { getAll, type Kv, type KvEntryMaybe, setRow } from "../../lib/store/kv.ts";
@@ -24,7 +25,7 @@ import {
   type ReceiptRequest,
   StaleReceipt,
 } from "../outbox/relay/service.ts";
-import { MAX_RETAINED_MS, type Receipt } from "../outbox/relay/session.ts";
+import type { Receipt } from "../outbox/relay/session.ts";
 import { acceptEvents, type Checkpoints, type IngestDeps, type IngestRequest } from "./accept_events.ts";
 import type { AcceptedEvent, IngestResult } from "./append_events.ts";
 import { nameOf } from "./event_groups.ts";
@@ -50,12 +51,14 @@ export async function checkReceipt(
   kv: Kv,
   receipt: string,
   tenants: readonly string[],
+  { keepMs = DEFAULT_RETAINED_MS }: { keepMs?: number | undefined } = {},
 ): Promise<ReceiptCheck> {
   const { value } = await kv.get(outboxKeys.receipts(chainOf(receipt)));
   const deletions = await getAll(kv, tenants.map((id) => deletionKeys.deletion(id as TenantId)));
   return {
     surviving: receiptsIn(value),
     deletedTenants: tenants.filter((_, i) => deletions[i]!.value !== null),
+    keepMs,
   };
 }
 

@@ -2,8 +2,9 @@
  * The configuration: read once from `PM_*` and checked as a whole. If anything is missing or malformed, the
  * start stops. It lists every fault, with the variable's name and what it must look like.
  */
-import { SECOND_MS } from "../limits.ts";
+import { MINUTE_MS, SECOND_MS } from "../limits.ts";
 import type { Proxies } from "../listen/client.ts";
+import { DEFAULT_KEEP_MINUTES } from "../postgres/outbox_retention.ts";
 import type { Network } from "../private_networks.ts";
 import { driverIn } from "../store/open_store.ts";
 import type { Storage } from "../store/storage.ts";
@@ -56,6 +57,8 @@ export interface Settings {
   readonly store: string;
   /** `PM_OUTBOX`: URLs of applications' databases whose events are taken. They hold passwords. */
   readonly outboxes: readonly string[];
+  /** `PM_OUTBOX_KEEP_MINUTES`, in ms. */
+  readonly outboxKeepMs: number;
   /** Absent when no login came from a `NAME_FILE`. */
   readonly logins?: Logins;
   readonly publicUrl?: PublicUrl | undefined;
@@ -181,6 +184,7 @@ function settingsOf(
     port: v.PM_PORT ?? DEFAULT_PORT,
     ...checked,
     outboxes: v.PM_OUTBOX ?? [],
+    outboxKeepMs: (v.PM_OUTBOX_KEEP_MINUTES ?? DEFAULT_KEEP_MINUTES) * MINUTE_MS,
     publicUrl: v.PM_PUBLIC_URL,
     apiHost: v.PM_API_HOST ?? defaults.apiHost,
     consoleHost: v.PM_CONSOLE_HOST ?? null,

@@ -4,9 +4,10 @@
  */
 import { Buffer } from "node:buffer";
 import * as z from "zod";
-import { MAX_ENDPOINTS_PER_TENANT } from "../limits.ts";
+import { MAX_ENDPOINTS_PER_TENANT, MINUTE_MS } from "../limits.ts";
 import { type Proxies, rangeOf } from "../listen/client.ts";
 import { addressOf, splitUrls } from "../postgres/address.ts";
+import { MAX_RETAINED_MS } from "../postgres/outbox_retention.ts";
 import { mayBeLetIn, type Network, PRIVATE_NETWORKS } from "../private_networks.ts";
 import { MAX_EVENTS_DAYS } from "../store/rows/tenants.ts";
 import { egressAddresses, egressProxy } from "./egress.ts";
@@ -172,6 +173,7 @@ const SCHEMAS = {
   PM_PORT: whole(0, 65_535).optional(),
   PM_STORE: z.string().optional(),
   PM_OUTBOX: databases.optional(),
+  PM_OUTBOX_KEEP_MINUTES: whole(1, MAX_RETAINED_MS / MINUTE_MS).optional(),
   PM_MASTER_KEY: secret.optional(),
   PM_MASTER_KEY_NEXT: secret.optional(),
   PM_KEY_PEPPER: secret.optional(),

@@ -42,6 +42,8 @@ export interface RouteConfig {
   bodyDeadlineMs: number;
   /** How much callers may send. */
   rates: Rates;
+  /** `PM_OUTBOX_KEEP_MINUTES`, in ms. */
+  outboxKeepMs?: number;
   /** The release, shown by `/health` and the OpenAPI document. */
   version: string;
   /** `PM_ENV_NAME`. The console shows it on every page. */

@@ -230,8 +230,8 @@ export class Queue implements OutboxSession {
     return count ?? 0;
   }
 
-  async expire(ageMs: number): Promise<boolean> {
-    const hasMore = await this.#retained.expire(ageMs);
+  async expire(ageMs: number, isConfirmed: boolean): Promise<boolean> {
+    const hasMore = await this.#retained.expire(ageMs, isConfirmed);
     await this.connection.run(hasMore === null ? "rollback" : "commit");
     return hasMore ?? true;
   }

@@ -23,6 +23,8 @@ export interface ReceiptCheck {
   surviving: string[];
   /** Those of the given tenants that have been deleted. */
   deletedTenants: string[];
+  /** How long the outbox keeps the copy of an event that the store has. */
+  keepMs: number;
 }
 
 export interface RelayService {

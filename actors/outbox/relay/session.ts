@@ -7,15 +7,11 @@
  * PostgreSQL notifies no session that is in a transaction. So an extended turn, which waits for further commits, holds
  * the lock and the lease without one.
  */
-import { HOUR_MS, MINUTE_MS, SECOND_MS } from "../../../lib/limits.ts";
+import { SECOND_MS } from "../../../lib/limits.ts";
 import type { OutboxState } from "./outboxes.ts";
 import type { Kept, Waiting } from "./events.ts";
 
 export const TURN_LEASE_MS = 10 * SECOND_MS;
-/** A relayed event is retained until the service confirms, at least so much later, that its store still has it. */
-export const RETAINED_MS = 5 * MINUTE_MS;
-/** No older event is sent again. After a day the service may have forgotten its id, and would take it for a new one. */
-export const MAX_RETAINED_MS = 23 * HOUR_MS;
 
 /** The service's proof that its store has the events of a turn, and those of all turns before. */
 export interface Receipt {
@@ -66,8 +62,12 @@ export interface OutboxSession {
    * @returns how many are due again
    */
   requeue(surviving: readonly string[], deletedTenants: readonly string[]): Promise<number>;
-  /** Ends a turn, and deletes events that have been retained for over `ageMs`. @returns whether more are that old */
-  expire(ageMs: number): Promise<boolean>;
+  /**
+   * Ends a turn, and deletes events that have been retained for over `ageMs`.
+   * @param isConfirmed the store is known to have them
+   * @returns whether more are that old
+   */
+  expire(ageMs: number, isConfirmed: boolean): Promise<boolean>;
   /** Outside a turn: ends the session of a relay whose lease has run out, where the database does not by itself. */
   evictFrozen?(): Promise<void>;
   /** From now on each commit notifies. False: one is under way that does not, or another relay sleeps. */

@@ -1,6 +1,7 @@
 /** The settings of the process: where it listens, its store, its secrets and its log. */
 import { SECOND_MS } from "../../limits.ts";
 import { IDLE_TIMEOUT_MS } from "../../listen/limits.ts";
+import { DEFAULT_KEEP_MINUTES } from "../../postgres/outbox_retention.ts";
 import type { Group } from "./description.ts";
 
 /** Attempts that succeeded get so many lines a second, unless `PM_LOG_SUCCESSES` says else. */
@@ -78,6 +79,12 @@ export const STORE = {
         "For `pylota-webhooks relay` and `pylota-webhooks outbox` it is the default of `--postgres`.",
       values: "`postgres://user:password@host:5432/database` URLs, separated by commas. " +
         "Percent-encode a comma inside a URL",
+    },
+    PM_OUTBOX_KEEP_MINUTES: {
+      about: "How many minutes an outbox keeps the copy of a relayed event, so that the relay can " +
+        "[send it again](outbox.md#when-the-services-store-loses-events) after a restore or a failover of the store. " +
+        "It also applies to `pylota-webhooks relay`.",
+      default: `${DEFAULT_KEEP_MINUTES}`,
     },
     PM_JOB_SHARDS: {
       about: "How many shards the job queue of a new store has. An existing store keeps its number.",

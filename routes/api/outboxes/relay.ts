@@ -26,7 +26,7 @@ const common = {
   status: 200,
 } as const;
 
-export const relayRoutes: Route<ReceiptDeps & Uses<"budgetOf" | "isDelivering">>[] = [
+export const relayRoutes: Route<ReceiptDeps & Uses<"budgetOf" | "isDelivering" | "config">>[] = [
   route({
     ...common,
     path: "/v1/relay/events",
@@ -77,12 +77,20 @@ export const relayRoutes: Route<ReceiptDeps & Uses<"budgetOf" | "isDelivering">>
         description: "The outbox's newest receipts that the store has.",
       }),
       deleted_tenants: z.array(idOf("tenant")).meta({ description: "Those of `tenants` that were deleted." }),
+      keep_ms: z.int().meta({
+        description: "How long the outbox keeps the copy of a relayed event (`PM_OUTBOX_KEEP_MINUTES`).",
+      }),
     }),
     handler: async ({ body, services }) => {
       // A restored copy lacks the newest receipts, so the relay would send their events again.
       if (!services.isDelivering) throw deliveriesOff("check a receipt");
-      const { surviving, deletedTenants } = await checkReceipt(services.kv, body.receipt, body.tenants);
-      return { body: { surviving, deleted_tenants: deletedTenants } };
+      const { surviving, deletedTenants, keepMs } = await checkReceipt(
+        services.kv,
+        body.receipt,
+        body.tenants,
+        { keepMs: services.config.outboxKeepMs },
+      );
+      return { body: { surviving, deleted_tenants: deletedTenants, keep_ms: keepMs } };
     },
   }),
 ];

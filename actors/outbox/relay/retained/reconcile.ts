@@ -3,10 +3,11 @@
  * those that it has had for long enough are deleted. No turn is open while the service is asked.
  */
 import { MAX_SENT_EVENTS } from "../../../../lib/limits.ts";
+import { MAX_RETAINED_MS } from "../../../../lib/postgres/outbox_retention.ts";
 import type { Ports } from "../../../../lib/runtime/ports.ts";
 import { answered, callService } from "../deadlines.ts";
 import type { ReceiptCheck, RelayService } from "../service.ts";
-import { MAX_RETAINED_MS, type OutboxSession, RETAINED_MS } from "../session.ts";
+import type { OutboxSession } from "../session.ts";
 
 export interface ReconcileDeps {
   service: RelayService;
@@ -30,15 +31,15 @@ export async function reconcile(session: OutboxSession, d: ReconcileDeps): Promi
     return false;
   }
 
-  const expire = async (ageMs: number): Promise<boolean> =>
-    await soon(session.take("none")) !== null && await soon(session.expire(ageMs));
+  const expire = async (ageMs: number, isConfirmed: boolean): Promise<boolean> =>
+    await soon(session.take("none")) !== null && await soon(session.expire(ageMs, isConfirmed));
 
   const found = await check([]).catch(async (error) => {
-    await expire(MAX_RETAINED_MS);
+    await expire(MAX_RETAINED_MS, false);
     throw error;
   });
   // The age counts up to the check, however long ago that was.
-  if (found.surviving.includes(receipt)) return await expire(RETAINED_MS + clock() - began);
+  if (found.surviving.includes(receipt)) return await expire(found.keepMs + clock() - began, true);
 
   if (!await takeUnchanged()) return false;
   const tenants = await soon(session.tenantsAfter(found.surviving)), deleted: string[] = [];

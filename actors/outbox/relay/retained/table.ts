@@ -1,6 +1,7 @@
 /** The table `pylota.relayed`, which retains relayed events. Every method runs in a turn; `session.ts` describes them. */
 import { ulidFloor } from "../../../../lib/ids.ts";
-import { MAX_RETAINED_MS, type Receipt } from "../session.ts";
+import { MAX_RETAINED_MS } from "../../../../lib/postgres/outbox_retention.ts";
+import type { Receipt } from "../session.ts";
 import type { SessionClaim } from "../claim/session_claim.ts";
 import { arrayOf, byStamps, FRONT, type Query } from "../statements.ts";
 import type { RetainedAges } from "./ages.ts";
@@ -136,11 +137,11 @@ export class RetainedTable {
   }
 
   /** @returns null as `requeue` does */
-  async expire(ageMs: number): Promise<boolean | null> {
+  async expire(ageMs: number, isConfirmed: boolean): Promise<boolean | null> {
     const { ages } = this.clocks,
       { relayed_at = "-infinity", receipt = "" } = ages.newestOlderThan(ageMs) ?? {};
     // The database's clock may have been wrong from the start, so it never ends the long retention of unconfirmed events.
-    const latest = ageMs < MAX_RETAINED_MS ? ages.steadyNow : -Infinity;
+    const latest = isConfirmed ? ages.steadyNow : -Infinity;
     const [row] = await this.query(EXPIRE(this.claim.hasStamps), [
       this.#floor,
       `${ageMs}`,

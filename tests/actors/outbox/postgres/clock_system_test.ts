@@ -1,6 +1,6 @@
 /** The database's clock steps. A step is imitated by moving the stored times the other way. */
 import assert from "node:assert/strict";
-import { MAX_RETAINED_MS, RETAINED_MS } from "../../../../actors/outbox/relay/session.ts";
+import { DEFAULT_RETAINED_MS, MAX_RETAINED_MS } from "../../../../lib/postgres/outbox_retention.ts";
 import { DAY_MS } from "../../../../lib/limits.ts";
 import type { Connection } from "../../../../lib/postgres/connection.ts";
 import { restorePoint } from "../../ingest/restore_point.ts";
@@ -28,12 +28,12 @@ async function expirer(w: World, app: Connection): Promise<(at: number, ageMs: n
   return async (at, ageMs) => {
     clock = at;
     await eventually("it has the turn", () => queue.take("none"));
-    await queue.expire(ageMs);
+    await queue.expire(ageMs, ageMs < MAX_RETAINED_MS);
     return await copies(app);
   };
 }
 
-for (const [by, ageMs] of [["1 year", MAX_RETAINED_MS], ["-1 year", RETAINED_MS]] as const) {
+for (const [by, ageMs] of [["1 year", MAX_RETAINED_MS], ["-1 year", DEFAULT_RETAINED_MS]] as const) {
   Deno.test(
     `outbox clock: after a step of ${by}, a copy is retained for the time that really passes`,
     postgres,

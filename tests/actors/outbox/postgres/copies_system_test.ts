@@ -204,7 +204,7 @@ Deno.test(
         },
       ],
       ["an event without its commit", events, (queue, load) => load().then(() => queue.state())],
-      ["an old copy", copies, (queue, load) => load().then(() => inTurn(queue, () => queue.expire(0)))],
+      ["an old copy", copies, (queue, load) => load().then(() => inTurn(queue, () => queue.expire(0, true)))],
       ["a lost copy", copies, (queue, load) => load().then(() => inTurn(queue, () => queue.requeue([], [])))],
       ["an event in an extended turn", committed, async (queue, load) => {
         await inTurn(queue, () => queue.extend());
