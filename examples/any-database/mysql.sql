@@ -6,6 +6,7 @@ create table webhook_outbox (
   type varchar(255) not null,
   data longtext not null check (json_valid(data)),
   -- The relay sets these when the service rejects the event. retry_at is in Unix seconds.
+  -- The row with retry_at = -1 is no event: its owner is the service that the relay sends to.
   rejections int not null default 0,
   retry_at bigint not null default 0,
   error text,

@@ -1,4 +1,5 @@
 // Sends the rows of webhook_outbox, and deletes each only after the service has accepted it.
+import { randomInt } from "node:crypto";
 import { existsSync } from "node:fs";
 import process from "node:process";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -41,25 +42,47 @@ async function send(hooks, rows) {
   }
 }
 
+/** Exits unless the table is this service's. The service is recorded in a row, so that every dump takes it along. */
+async function requireOwnTable(query, service) {
+  const marks = await query("select owner from webhook_outbox where retry_at = -1");
+  const other = marks.find(({ owner }) => owner !== service);
+  if (other !== undefined) {
+    console.error(`Cannot relay to ${service}: the table holds events of ${other.owner}, as a copy does.
+To discard all its events: delete from webhook_outbox;
+To keep and send them: delete from webhook_outbox where retry_at = -1;`);
+    process.exit(1);
+  }
+  if (marks.length > 0) return;
+  // With a random negative id, the row comes first in a dump, and fits into any other table.
+  await query(
+    "insert into webhook_outbox (id, tenant, owner, type, data, retry_at) values (?, '', ?, '', '{}', -1)",
+    [-randomInt(1, 2 ** 47), service],
+  );
+}
+
 const query = await connect(process.env.DATABASE_URL);
 const hooks = new Pylota(process.env.PYLOTA_KEY, { url: process.env.PYLOTA_URL });
 const now = () => Math.floor(Date.now() / 1_000);
+const waitForService = async (error) => {
+  console.error(`Cannot send: ${error.message}`);
+  await sleep(OUTAGE_MS);
+};
 
+let service;
+while (service === undefined) service = await hooks.service.get().catch(waitForService);
 while (true) {
   // No cursor: a row with a lower id may commit later.
   const rows = await query(
-    `select * from webhook_outbox where retry_at <= ? order by retry_at, id limit ${BATCH_ROWS}`,
+    `select * from webhook_outbox where retry_at between 0 and ? order by retry_at, id limit ${BATCH_ROWS}`,
     [now()],
   );
+  await requireOwnTable(query, service.id); // after the read, in case a dump is being loaded
   if (rows.length === 0) {
     await sleep(POLL_MS);
     continue;
   }
-  const results = await send(hooks, rows).catch((error) => console.error(`Cannot send: ${error.message}`));
-  if (results === undefined) {
-    await sleep(OUTAGE_MS);
-    continue;
-  }
+  const results = await send(hooks, rows).catch(waitForService);
+  if (results === undefined) continue;
   // One row at a time, because a statement that scans would wait for the application's open transactions.
   await query("begin");
   for (const [i, { event_id, rejections }] of rows.entries()) {

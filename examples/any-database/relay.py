@@ -1,6 +1,7 @@
 """Sends the rows of webhook_outbox, and deletes each only after the service has accepted it."""
 
 import os
+import secrets
 import sqlite3
 import sys
 import time
@@ -55,17 +56,37 @@ def send(hooks, rows):
         return [send(hooks, [row])[0] for row in rows]
 
 
+def require_own_table(query, service):
+    """Exits unless the table is this service's. The service is recorded in a row, so that every dump takes it along."""
+    owners = {row["owner"] for row in query("select owner from webhook_outbox where retry_at = -1")}
+    if others := owners - {service}:
+        sys.exit(
+            f"Cannot relay to {service}: the table holds events of {others.pop()}, as a copy does.\n"
+            "To discard all its events: delete from webhook_outbox;\n"
+            "To keep and send them: delete from webhook_outbox where retry_at = -1;"
+        )
+    if not owners:
+        # With a random negative id, the row comes first in a dump, and fits into any other table.
+        query(
+            "insert into webhook_outbox (id, tenant, owner, type, data, retry_at) values (?, '', ?, '', '{}', -1)",
+            -1 - secrets.randbelow(2**47), service,
+        )
+
+
 def relay(query, hooks):
+    service = None
     while True:
         # No cursor: a row with a lower id may commit later.
         rows = query(
-            f"select * from webhook_outbox where retry_at <= ? order by retry_at, id limit {BATCH_ROWS}",
+            f"select * from webhook_outbox where retry_at between 0 and ? order by retry_at, id limit {BATCH_ROWS}",
             int(time.time()),
         )
-        if not rows:
-            time.sleep(POLL_S)
-            continue
         try:
+            service = service or hooks.service.get()["id"]
+            require_own_table(query, service)  # after the read, in case a dump is being loaded
+            if not rows:
+                time.sleep(POLL_S)
+                continue
             results = send(hooks, rows)
         except PylotaError as error:
             print(f"Cannot send: {error}", file=sys.stderr)

@@ -50,6 +50,7 @@ Deno.test("no deliveries: nothing leaves, the backlog stays as it is, and a norm
   await expecting(409, api("POST", `/v1/webhooks/${withToken.id}/test`));
   const report = { waiting: 0, oldest_at: null, refused: { count: 0, events: [] }, fault: null };
   await expecting(409, api("PUT", "/v1/outboxes/shop", report));
+  await expecting(409, api("GET", "/v1/service"));
   const events = [{ tenant, type: TYPE, data: { n: "2" } }], receipt = `${"0".repeat(26)}.${"0".repeat(26)}`;
   await expecting(409, api("POST", "/v1/relay/events", { after: null, events }));
   await expecting(409, api("POST", "/v1/relay/check", { receipt, tenants: [] }));

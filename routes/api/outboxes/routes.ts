@@ -120,4 +120,25 @@ export const outboxRoutes: Route<PageDeps & Uses<"outboxes" | "isDelivering" | "
       return {};
     },
   }),
+  route({
+    ...common,
+    method: "GET",
+    scope: "any",
+    permission: "events:send",
+    status: 200,
+    path: "/v1/service",
+    summary:
+      "Identify this service, so that a relay of your own can refuse a copy of another service's table.",
+    response: z.object({
+      id: z.string().meta({
+        description:
+          "The environment's name and the store's id, such as `production/01K6H0Q2V9ZC3M5N7P9R1S3T5V`.",
+      }),
+    }),
+    handler: async ({ services: { outboxes, isDelivering, config } }) => {
+      // A restored copy still has the id of its original.
+      if (!isDelivering) throw deliveriesOff("take events from an outbox");
+      return { body: { id: `${config.environmentName ?? ""}/${await outboxes.storeId()}` } };
+    },
+  }),
 ];

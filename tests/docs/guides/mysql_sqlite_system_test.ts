@@ -51,12 +51,17 @@ class Gateway implements AsyncDisposable {
   }
 
   async #forward(request: Request): Promise<Response> {
-    const body = await request.bytes(), { kill } = this;
+    const body = await request.bytes(), isPost = request.method === "POST", kill = isPost ? this.kill : null;
     if (body.length > this.maxBytes) return new Response("too large", { status: 413 });
     if (kill?.at === "before the request") return kill.relay.end("SIGKILL").then(() => new Response());
     const names = ["authorization", "idempotency-key"];
     const headers = Object.fromEntries([...request.headers].filter(([name]) => names.includes(name)));
-    const answer = await this.api("POST", new URL(request.url).pathname, body, headers);
+    const answer = await this.api(
+      request.method,
+      new URL(request.url).pathname,
+      isPost ? body : undefined,
+      headers,
+    );
     this.duplicates += answer.body.data?.filter(({ duplicate }: Json) => duplicate).length ?? 0;
     if (kill?.at === "before the response") await kill.relay.end("SIGKILL");
     else if (kill) void pause(kill.afterMs).then(() => kill.relay.end("SIGKILL"));
@@ -164,7 +169,7 @@ async function trial(folder: string, command: string, DATABASE_URL: string, seed
   const left = (count: number): Promise<unknown> =>
     eventually(
       `${count} rows stay`,
-      async () => (await sql(["select id from webhook_outbox"])).length === count,
+      async () => (await sql(["select id from webhook_outbox where retry_at >= 0"])).length === count,
     );
   await left(2);
   await sql(["delete from webhook_outbox"]);
@@ -195,10 +200,32 @@ async function trial(folder: string, command: string, DATABASE_URL: string, seed
   );
   await sql(...statementsOf(await codeWith(GUIDE, "begin;")));
   expected.push("anew", "1001");
-  await using _last = startRelay();
+  await using last = startRelay();
   await arrives('"data":{"n":"anew","id":9007199254740993,"text":"😀"}');
   await arrives('"data":{"order_id":1001,"amount":42.50}');
   await left(0);
+
+  // The rows of another service's table are loaded beside this one's record. They are discarded, and then kept.
+  await last.end("SIGKILL");
+  const [record] = await sql(["select id, owner from webhook_outbox"]);
+  assert.equal(record.owner, (await expecting(200, api("GET", "/v1/service"))).id);
+  for (const choice of ["delete from webhook_outbox;", "where retry_at = -1"]) {
+    const isKept = choice.startsWith("where");
+    await sql(
+      ["insert into webhook_outbox (id, tenant, owner, type, data, retry_at) values (-7, '', 'live/1', '', '{}', -1)"],
+      ...isKept ? write(["kept"]) : [insert('{"n":"discarded"}')],
+    );
+    await using refusing = startRelay();
+    assert.equal((await refusing.done("the relay refuses the copy")).code, 1);
+    const statement = (await codeWith(GUIDE, choice)).trim();
+    assert.ok(
+      refusing.output.includes("events of live/1") && refusing.output.includes(statement),
+      refusing.output,
+    );
+    await sql([statement]);
+  }
+  await using _afterwards = startRelay();
+  await arrives('"kept"');
 
   const events = await listAll(api, "/v1/tenants/customer_42/events");
   const stored = events.filter(({ type }) => type.startsWith("order.")).map(({ id }) => id);

@@ -118,7 +118,7 @@ Deno.test(
       const { status } = await api.call(method, path.replace(/\{\w+\}/g, "x"), { key });
       if (status !== 403) open.push(`${method} ${path}`);
     }
-    const relay = ["POST /v1/relay/check", "PUT /v1/outboxes/{name}"];
+    const relay = ["GET /v1/service", "POST /v1/relay/check", "PUT /v1/outboxes/{name}"];
     assert.deepEqual(open.sort(), [...sending.map((path) => `POST ${path}`), ...relay].sort());
   }, SVIX_ON),
 );

@@ -112,6 +112,7 @@ Deno.test(
       "notification-preferences/{user_id}",
       "outboxes/{name}",
       "relay/check",
+      "/v1/service",
     ];
     for (const { method, path, permission, events } of api.rows) {
       assert.equal(
