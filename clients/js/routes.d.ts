@@ -419,6 +419,10 @@ export interface Routes {
       cursor?: string;
     }): Pages<OutboxListItem>;
   };
+  readonly service: {
+    /** Identify this service, so that a relay of your own can refuse a copy of another service's table. */
+    get(): Promise<Service>;
+  };
   readonly platformEvents: {
     /** Send an event about a tenant's members or billing. Needs a platform or partner key. */
     create(tenant: Id, body: PlatformEventCreate, options?: CallOptions): Promise<PlatformEvent>;
@@ -1428,6 +1432,11 @@ export type EventType = {
   schemas: Record<string, unknown> | null;
   created_at: string;
   updated_at: string;
+};
+
+export type Service = {
+  /** The environment's name and the store's id, such as `production/01K6H0Q2V9ZC3M5N7P9R1S3T5V`. */
+  id: string;
 };
 
 export type Branding = {

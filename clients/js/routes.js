@@ -128,6 +128,9 @@ export const routesOf = ({ call, list }) => ({
     delete: (name) => call("DELETE", ["v1", "outboxes", name]),
     list: (query) => list(["v1", "outboxes"], query),
   },
+  service: {
+    get: () => call("GET", ["v1", "service"]),
+  },
   platformEvents: {
     create: (tenant, body, options) =>
       call("POST", ["v1", "tenants", tenant, "platform-events"], { body, ...options }),

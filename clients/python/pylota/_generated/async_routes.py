@@ -935,6 +935,12 @@ class AsyncOutboxes(_Group):
         return AsyncPages(self._call, ("v1", "outboxes"), query={"limit": limit, "cursor": cursor})
 
 
+class AsyncService(_Group):
+    async def get(self) -> types.Service:
+        """Identify this service, so that a relay of your own can refuse a copy of another service's table."""
+        return await self._call("GET", ("v1", "service"))
+
+
 class AsyncPlatformEvents(_Group):
     async def create(
         self,
@@ -1713,6 +1719,7 @@ class AsyncRoutes:
         self.owners = AsyncOwners(call)
         self.event_types = AsyncEventTypes(call)
         self.outboxes = AsyncOutboxes(call)
+        self.service = AsyncService(call)
         self.platform_events = AsyncPlatformEvents(call)
         self.audit_events = AsyncAuditEvents(call)
         self.portal_links = AsyncPortalLinks(call)

@@ -931,6 +931,12 @@ class Outboxes(_Group):
         return Pages(self._call, ("v1", "outboxes"), query={"limit": limit, "cursor": cursor})
 
 
+class Service(_Group):
+    def get(self) -> types.Service:
+        """Identify this service, so that a relay of your own can refuse a copy of another service's table."""
+        return self._call("GET", ("v1", "service"))
+
+
 class PlatformEvents(_Group):
     def create(
         self,
@@ -1695,6 +1701,7 @@ class Routes:
         self.owners = Owners(call)
         self.event_types = EventTypes(call)
         self.outboxes = Outboxes(call)
+        self.service = Service(call)
         self.platform_events = PlatformEvents(call)
         self.audit_events = AuditEvents(call)
         self.portal_links = PortalLinks(call)
