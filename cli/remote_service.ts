@@ -54,12 +54,18 @@ export class RemoteService implements RelayService {
     });
   }
 
-  async check(receipt: string, tenants: readonly string[]): Promise<ReceiptCheck> {
-    const response = await this.api.call("POST", "/v1/relay/check", { receipt, tenants });
+  async check(receipt: string, tenants: readonly string[], withdrawnAfter?: number): Promise<ReceiptCheck> {
+    const response = await this.api.call("POST", "/v1/relay/check", {
+      receipt,
+      tenants,
+      withdrawn_after: withdrawnAfter,
+    });
+    const { withdrawn } = response;
     return {
       surviving: response.surviving,
       deletedTenants: response.deleted_tenants,
       keepMs: response.keep_ms ?? DEFAULT_RETAINED_MS,
+      withdrawn: withdrawn && { ...withdrawn, hasMore: withdrawn.has_more },
     };
   }
 }

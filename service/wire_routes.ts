@@ -160,10 +160,10 @@ export async function wireRelays(
       ports: { ...ports, now: services.horizon },
       activity: services.background.activity("outbox_relay", watching),
       send: makeRelayedEvents(services, limiter),
-      check: (receipt, tenants) =>
+      check: (receipt, tenants, withdrawnAfter) =>
         services.away.unless(
           "read",
-          () => checkReceipt(services.kv, receipt, tenants, { keepMs: config.outboxKeepMs }),
+          () => checkReceipt(services.kv, receipt, tenants, { keepMs: config.outboxKeepMs, withdrawnAfter }),
         ),
       tell: (state) => services.outboxes.tell(state),
       failed(what, error, reason) {

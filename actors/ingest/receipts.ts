@@ -24,8 +24,10 @@ import {
   type ReceiptCheck,
   type ReceiptRequest,
   StaleReceipt,
+  type Withdrawn,
 } from "../outbox/relay/service.ts";
 import type { Receipt } from "../outbox/relay/session.ts";
+import { readWithdrawals } from "../outbox/relay/withdrawals.ts";
 import { acceptEvents, type Checkpoints, type IngestDeps, type IngestRequest } from "./accept_events.ts";
 import type { AcceptedEvent, IngestResult } from "./append_events.ts";
 import { nameOf } from "./event_groups.ts";
@@ -47,18 +49,29 @@ const receiptsIn = (row: ReceiptsRow | null): string[] =>
 
 const isAccepted = (result: IngestResult): result is AcceptedEvent => !(result instanceof ApiError);
 
+interface CheckOptions {
+  /** `PM_OUTBOX_KEEP_MINUTES`, in ms. */
+  keepMs?: number | undefined;
+  /** See `RelayService.check`. */
+  withdrawnAfter?: number | undefined;
+}
+
 export async function checkReceipt(
   kv: Kv,
   receipt: string,
   tenants: readonly string[],
-  { keepMs = DEFAULT_RETAINED_MS }: { keepMs?: number | undefined } = {},
-): Promise<ReceiptCheck> {
-  const { value } = await kv.get(outboxKeys.receipts(chainOf(receipt)));
+  { keepMs = DEFAULT_RETAINED_MS, withdrawnAfter }: CheckOptions = {},
+): Promise<ReceiptCheck & { withdrawn: Withdrawn }> {
+  const [{ value }, withdrawn] = await Promise.all([
+    kv.get(outboxKeys.receipts(chainOf(receipt))),
+    readWithdrawals(kv, withdrawnAfter),
+  ]);
   const deletions = await getAll(kv, tenants.map((id) => deletionKeys.deletion(id as TenantId)));
   return {
     surviving: receiptsIn(value),
     deletedTenants: tenants.filter((_, i) => deletions[i]!.value !== null),
     keepMs,
+    withdrawn,
   };
 }
 

@@ -50,8 +50,8 @@ export const relayCommand: Command = {
       relayer: async () => relayer,
       ports,
       send: async (events, ...rest) => log.sent(events, await remote.send(events, ...rest)),
-      async check(receipt, tenants) {
-        const found = await remote.check(receipt, tenants);
+      async check(...request) {
+        const found = await remote.check(...request);
         log.well("service");
         return found;
       },

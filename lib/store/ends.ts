@@ -23,7 +23,7 @@ import { controlKeys, type RequestRow } from "./rows/control.ts";
 import type { TokenRow } from "./rows/endpoint_auth.ts";
 import type { PayloadErasureRow } from "./rows/erasures.ts";
 import type { NotificationRow } from "./rows/mail.ts";
-import { RECEIPTS_KEPT_MS } from "./rows/outboxes.ts";
+import { RECEIPTS_KEPT_MS, WITHDRAWALS_KEPT_MS } from "./rows/outboxes.ts";
 import { recoveryKeys, type RecoveryRow } from "./rows/recoveries.ts";
 import type { DuplicatesRow } from "./rows/duplicates.ts";
 import type { MissingFormsRow } from "./rows/missing_forms.ts";
@@ -101,6 +101,8 @@ const ENDS: Record<string, (row: Row, now: number) => number> = {
     ((value as PayloadErasureRow).completed_at ?? now) + PAYLOAD_ERASURE_KEPT_MS,
   loss: ({ key }) => ulidTime(key[1] as string) + LOSSES_KEPT_MS,
   outbox_receipts: (_, now) => now + RECEIPTS_KEPT_MS,
+  outbox_withdrawal: ({ key }) => (key[1] as number) + WITHDRAWALS_KEPT_MS,
+  outbox_withdrawals: ({ value }) => (value as number) + WITHDRAWALS_KEPT_MS,
   ev_deleted: (_, now) => now + VISIBILITY_MS,
 };
 

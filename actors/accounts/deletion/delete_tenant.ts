@@ -23,6 +23,7 @@ import {
 } from "../../../lib/store/rows/tenants.ts";
 import type { By } from "../../audit/actor.ts";
 import { auditWrites } from "../../audit/write.ts";
+import { tenantWithdrawal } from "../../outbox/relay/withdrawals.ts";
 import { keysOfName, namesakesOf } from "../tenants/claim_names.ts";
 import { deletedNameKey } from "../tenants/first_use.ts";
 import type { TenancyDeps } from "../tenants/tenancy.ts";
@@ -60,7 +61,12 @@ export async function deleteTenant(d: DeleteTenantDeps, id: TenantId, by: By): P
       setRow(endpointKeys.endpointsRevision(), d.ids.ulid()),
       ...auditWrites(d, { action: "tenant.deleted", by, tenant: id, partner, subject: id }),
     ];
-    return { unit: { checks: [{ key, versionstamp }], writes }, result: deletion };
+    const withdrawal = await tenantWithdrawal(d, id);
+    const unit = {
+      checks: [{ key, versionstamp }, ...withdrawal.checks],
+      writes: [...writes, ...withdrawal.writes],
+    };
+    return { unit, result: deletion };
   });
 }
 

@@ -18,6 +18,7 @@ import { type OriginSource, SessionClaim } from "./claim/session_claim.ts";
 import { isPassing, type Kept, type Refusal, type Waiting } from "./events.ts";
 import { TurnExtension } from "./extension.ts";
 import { RetainedTable, type RetentionClocks } from "./retained/table.ts";
+import type { Withdrawn } from "./service.ts";
 import type { OutboxSession, Receipt, Selection } from "./session.ts";
 import { readState } from "./state.ts";
 import {
@@ -234,6 +235,12 @@ export class Queue implements OutboxSession {
     const hasMore = await this.#retained.expire(ageMs, isConfirmed);
     await this.connection.run(hasMore === null ? "rollback" : "commit");
     return hasMore ?? true;
+  }
+
+  async withdraw(withdrawn: Withdrawn, before: string | null): Promise<string | null> {
+    const found = await this.#retained.withdraw(withdrawn, before ?? "infinity");
+    await this.connection.run(found === null ? "rollback" : "commit");
+    return found === null ? "infinity" : found.next;
   }
 
   async evictFrozen(): Promise<void> {

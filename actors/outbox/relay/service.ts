@@ -18,6 +18,17 @@ export interface DeferredReceipt {
   issue(): Promise<Receipt | undefined>;
 }
 
+/** A page of the log of withdrawals (`withdrawals.ts`). */
+export interface Withdrawn {
+  /** Asks for the next page. */
+  cursor: number;
+  hasMore: boolean;
+  /** The ids of deleted tenants. */
+  tenants: string[];
+  /** Erased and cancelled events: each one's tenant, and the digest of its tenant, its `event_id` and its owner. */
+  events: { tenant: string; digest: string }[];
+}
+
 export interface ReceiptCheck {
   /** The newest receipts of the chain that the store has. The checked receipt is among them unless events were lost. */
   surviving: string[];
@@ -25,6 +36,7 @@ export interface ReceiptCheck {
   deletedTenants: string[];
   /** How long the outbox keeps the copy of an event that the store has. */
   keepMs: number;
+  withdrawn?: Withdrawn | undefined;
 }
 
 export interface RelayService {
@@ -34,8 +46,8 @@ export interface RelayService {
    * @param emittedAt for each event, in Unix ms. With it an event has the same id each time that it is sent.
    */
   send(events: string[], receipt?: ReceiptRequest, emittedAt?: number[]): Promise<(Refusal | null)[]>;
-  /** Without it, the relay asks for no receipts. */
-  check?(receipt: string, tenants: readonly string[]): Promise<ReceiptCheck>;
+  /** Without it, the relay asks for no receipts. @param withdrawnAfter the `cursor` of the last page of withdrawals */
+  check?(receipt: string, tenants: readonly string[], withdrawnAfter?: number): Promise<ReceiptCheck>;
 }
 
 /** The store lacks events that it had accepted, or another relay has moved on. The turn must be repeated. */

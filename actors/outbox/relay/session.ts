@@ -1,7 +1,7 @@
 /**
  * What a relay needs of an application's database. `queue.ts` implements it, and so does the simulator.
  *
- * A turn is a transaction under a lock: `take` begins it, and `keep`, `requeue`, `expire` or `leave` ends it. The database
+ * A turn is a transaction under a lock: `take` begins it, and `keep`, `requeue`, `expire`, `withdraw` or `leave` ends it. The database
  * ends the session of a relay that is silent in its turn for `TURN_LEASE_MS`. Every call on an ended session rejects.
  *
  * PostgreSQL notifies no session that is in a transaction. So an extended turn, which waits for further commits, holds
@@ -9,6 +9,7 @@
  */
 import { SECOND_MS } from "../../../lib/limits.ts";
 import type { OutboxState } from "./outboxes.ts";
+import type { Withdrawn } from "./service.ts";
 import type { Kept, Waiting } from "./events.ts";
 
 export const TURN_LEASE_MS = 10 * SECOND_MS;
@@ -68,6 +69,13 @@ export interface OutboxSession {
    * @returns whether more are that old
    */
   expire(ageMs: number, isConfirmed: boolean): Promise<boolean>;
+  /**
+   * Ends a turn. The copies of withdrawn events lose their content and are never sent again, but keep their receipts.
+   * It searches a limited number of copies, the newest first.
+   * @param before what the call before returned. Null starts with the newest.
+   * @returns where to continue. Null: all are searched.
+   */
+  withdraw(withdrawn: Withdrawn, before: string | null): Promise<string | null>;
   /** Outside a turn: ends the session of a relay whose lease has run out, where the database does not by itself. */
   evictFrozen?(): Promise<void>;
   /** From now on each commit notifies. False: one is under way that does not, or another relay sleeps. */

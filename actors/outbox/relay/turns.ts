@@ -13,6 +13,7 @@ import { inTime, pause } from "../../../lib/runtime/waits.ts";
 import { answered, ServiceFailure, TURN_DEADLINE_MS, TurnOverrun } from "./deadlines.ts";
 import { isAll, keptOf, type Waiting } from "./events.ts";
 import { reconcile, type ReconcileDeps } from "./retained/reconcile.ts";
+import { WithdrawalReader } from "./retained/withdrawal_reader.ts";
 import { Sending } from "./sending.ts";
 import { StaleReceipt } from "./service.ts";
 import { type OutboxSession, type Selection, TURN_LEASE_MS } from "./session.ts";
@@ -57,6 +58,7 @@ export class Turns {
   #evictAt = -Infinity;
   /** A turn that begins before this time follows the last one closely, and is extended. */
   #quietAt = -Infinity;
+  readonly #withdrawals = new WithdrawalReader();
 
   constructor(readonly d: TurnsDeps) {}
 
@@ -84,7 +86,7 @@ export class Turns {
   /** @returns whether there is more to do at once */
   async #reconcile(session: OutboxSession): Promise<boolean> {
     if (this.d.stopping()) return false;
-    const hasMore = await reconcile(session, this.d);
+    const hasMore = await reconcile(session, this.#withdrawals, this.d);
     if (hasMore) this.#dueAt = -Infinity;
     else this.#reconcileAt = this.d.ports.clock() + RECONCILE_MS;
     return hasMore;

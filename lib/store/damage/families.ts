@@ -134,6 +134,9 @@ const REMOVED: Record<string, Shape> = {
   oauth_token: object({ sealed: string }),
   past_url: object({ url: string }),
   outbox_receipts: object({ issued: arrayOf(string) }),
+  outbox_withdrawal: (value, key) =>
+    object({ events: arrayOf(string) })(value, key) || object({ tenant: string })(value, key),
+  outbox_withdrawals: number,
   session: object({ lookup: string }),
   ev_alias: object({ key: string }),
   ev_erased: string,

@@ -1,8 +1,9 @@
 /** The last reported state of each outbox in an application's database. */
 import * as z from "zod";
+import type { EventKey, TenantId } from "../../ids.ts";
 import { DAY_MS } from "../../limits.ts";
 import type { Key, Prefix } from "../key.ts";
-import { ms } from "./columns.ts";
+import { id, ms } from "./columns.ts";
 
 /** An event in an application's outbox that the service refused. It goes out once its cause is gone. */
 export const refusedEvent = z.object({
@@ -61,7 +62,20 @@ export type ReceiptsRow = z.infer<typeof receiptsRow>;
 /** The row expires so long after its last write. */
 export const RECEIPTS_KEPT_MS = DAY_MS;
 
+/** An entry in the log of withdrawals (`actors/outbox/relay/withdrawals.ts`). */
+export const withdrawalRow = z.union([
+  z.object({ events: z.array(id<EventKey>()) }),
+  z.object({ tenant: id<TenantId>() }),
+]);
+export type WithdrawalRow = z.infer<typeof withdrawalRow>;
+
+/** An entry expires after this time. No relay sends a copy again that is older than its receipt's row can be. */
+export const WITHDRAWALS_KEPT_MS = RECEIPTS_KEPT_MS;
+
 export const outboxKeys = {
+  withdrawal: (number: number): Key<WithdrawalRow> => ["outbox_withdrawal", number],
+  lastWithdrawal: (): Key<number> => ["outbox_withdrawals"],
+  allReceipts: (): Prefix<ReceiptsRow> => ["outbox_receipts"],
   receipts: (chain: string): Key<ReceiptsRow> => ["outbox_receipts", chain],
   outbox: (name: string): Key<OutboxRow> => ["outbox", name],
   outboxes: (): Prefix<OutboxRow> => ["outbox"],

@@ -71,7 +71,14 @@ export const relayRoutes: Route<ReceiptDeps & Uses<"budgetOf" | "isDelivering" |
     ...common,
     path: "/v1/relay/check",
     summary: "Check whether the store still has the events of a receipt. The relay calls this.",
-    body: z.strictObject({ receipt: receiptId, tenants: z.array(idOf("tenant")).max(MAX_SENT_EVENTS) }),
+    body: z.strictObject({
+      receipt: receiptId,
+      tenants: z.array(idOf("tenant")).max(MAX_SENT_EVENTS),
+      withdrawn_after: z.int().nonnegative().optional().meta({
+        description:
+          "The last `withdrawn.cursor`. Without it, `withdrawn` is empty and gives the first cursor.",
+      }),
+    }),
     response: z.object({
       surviving: z.array(z.string()).meta({
         description: "The outbox's newest receipts that the store has.",
@@ -80,17 +87,34 @@ export const relayRoutes: Route<ReceiptDeps & Uses<"budgetOf" | "isDelivering" |
       keep_ms: z.int().meta({
         description: "How long the outbox keeps the copy of a relayed event (`PM_OUTBOX_KEEP_MINUTES`).",
       }),
+      withdrawn: z.object({
+        cursor: z.int(),
+        has_more: z.boolean(),
+        tenants: z.array(idOf("tenant")).meta({ description: "Tenants that were deleted." }),
+        events: z.array(z.object({ tenant: idOf("tenant"), digest: z.string() })).meta({
+          description:
+            "Events that were erased or cancelled. A digest is the SHA-256 of three lines: the tenant's id, " +
+            "the `event_id` and the owner.",
+        }),
+      }).meta({ description: "The outbox must remove its copies of these events." }),
     }),
     handler: async ({ body, services }) => {
       // A restored copy lacks the newest receipts, so the relay would send their events again.
       if (!services.isDelivering) throw deliveriesOff("check a receipt");
-      const { surviving, deletedTenants, keepMs } = await checkReceipt(
+      const { surviving, deletedTenants, keepMs, withdrawn: { hasMore, ...page } } = await checkReceipt(
         services.kv,
         body.receipt,
         body.tenants,
-        { keepMs: services.config.outboxKeepMs },
+        { keepMs: services.config.outboxKeepMs, withdrawnAfter: body.withdrawn_after },
       );
-      return { body: { surviving, deleted_tenants: deletedTenants, keep_ms: keepMs } };
+      return {
+        body: {
+          surviving,
+          deleted_tenants: deletedTenants,
+          keep_ms: keepMs,
+          withdrawn: { ...page, has_more: hasMore },
+        },
+      };
     },
   }),
 ];

@@ -131,6 +131,10 @@ Deno.test("config: what is malformed is refused with the variable's name and wha
     ],
     [{ PM_MASTER_KEY: "short" }, /^PM_MASTER_KEY must be 32 bytes in base64/],
     [{ PM_HASH_KEY: key(1).replace("=", "") }, /^PM_HASH_KEY must be 32 bytes/],
+    ...["0", "1381", "5m"].map((PM_OUTBOX_KEEP_MINUTES): [Record<string, string>, RegExp] => [
+      { PM_OUTBOX_KEEP_MINUTES },
+      /^PM_OUTBOX_KEEP_MINUTES must be a whole number from 1 to 1380/,
+    ]),
     [{ PM_FIRST_KEY: "sesame" }, /^PM_FIRST_KEY must look like pmk_test_<.*: PM_ENV=local pylota-webhooks/],
     [{ PM_FIRST_KEY: FIRST.slice(1) }, /^PM_FIRST_KEY must look like/],
     [{ PM_FIRST_KEY: FIRST.replace("test", "live") }, /^PM_FIRST_KEY must look like pmk_test_/],

@@ -93,8 +93,8 @@ export class Ingress {
       ports: { timers, clock, now: system.now, sockets: UNUSED },
       open: (notified) => world.outbox.open(isolate, notified),
       send: makeRelayedEvents(services, this.limiter),
-      check: (receipt, tenants) =>
-        this.away.unless("read", () => checkReceipt(services.kv, receipt, tenants)),
+      check: (receipt, tenants, withdrawnAfter) =>
+        this.away.unless("read", () => checkReceipt(services.kv, receipt, tenants, { withdrawnAfter })),
       tell: (state) => services.outboxes.tell(state),
       failed(what, error): void {
         world.trace(`${isolate.name} ${what}: ${error}`);

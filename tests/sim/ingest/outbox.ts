@@ -1,6 +1,6 @@
 /**
  * The outbox in an application's database. It never loses a row, whatever happens to the service's store. So every
- * emitted event must be in that store at the end, once, and in its owner's order.
+ * emitted event must be in that store at the end, once, and in its owner's order, unless it was withdrawn.
  */
 import type { Waiting } from "../../../actors/outbox/relay/events.ts";
 import type { OutboxSession } from "../../../actors/outbox/relay/session.ts";
@@ -26,6 +26,8 @@ export interface RetainedTurn {
 export class SimOutbox {
   rows: OutboxRow[] = [];
   retained: RetainedTurn[] = [];
+  /** The numbers of events whose copies were removed after a cancellation or an erasure. */
+  readonly withdrawn = new Set<number>();
   readonly sessions = new Set<SimSession>();
   /** The holders of the two locks. */
   turn: SimSession | null = null;
@@ -76,7 +78,7 @@ export class SimOutbox {
   /** The numbers of emitted events that the store lacks. */
   missing(): number[] {
     const stored = new Set(this.world.model.events.values().map(({ n }) => n));
-    return this.#emitted.filter((n) => !stored.has(n));
+    return this.#emitted.filter((n) => !stored.has(n) && !this.withdrawn.has(n));
   }
 
   /** O4: an emitted event has one id, however often the store loses it, and no other event has had that id. */

@@ -1,11 +1,13 @@
 /** A relay's connection to the simulated outbox, with latency, a lease on the turn, and connections that break. */
 import type { Kept, Waiting } from "../../../actors/outbox/relay/events.ts";
+import type { Withdrawn } from "../../../actors/outbox/relay/service.ts";
 import {
   type OutboxSession,
   type Receipt,
   type Selection,
   TURN_LEASE_MS,
 } from "../../../actors/outbox/relay/session.ts";
+import { digestOf } from "../../../actors/outbox/relay/withdrawals.ts";
 import { SECOND_MS } from "../../../lib/limits.ts";
 import { OUTBOX_VERSION } from "../../../lib/postgres/outbox_version.ts";
 import type { TimerId } from "../../../lib/runtime/ports.ts";
@@ -102,6 +104,21 @@ export class SimSession implements OutboxSession {
     return this.#endTurn(() => {
       this.outbox.retained = this.outbox.retained.filter(({ at }) => this.#now - at <= ageMs);
       return false;
+    });
+  }
+
+  withdraw({ tenants, events }: Withdrawn): Promise<null> {
+    const { retained, withdrawn, world } = this.outbox, digests = new Set(events.map(({ digest }) => digest));
+    return this.#endTurn(() => {
+      for (const turn of retained) {
+        turn.events = turn.events.filter(({ event: { id, owner, batch }, tenant }) => {
+          if (!tenants.includes(tenant) && !digests.has(digestOf(tenant, owner ?? "", id))) return true;
+          withdrawn.add(Number(batch));
+          world.tally.count("outbox_withdrawn");
+          return false;
+        });
+      }
+      return null;
     });
   }
 

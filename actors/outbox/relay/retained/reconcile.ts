@@ -1,6 +1,7 @@
 /**
  * Compares an outbox's retained events with the service's store. Events that the store has lost are queued again, and
- * those that it has had for long enough are deleted. No turn is open while the service is asked.
+ * those that it has had for long enough are deleted. So is the content of those that were withdrawn.
+ * No turn is open while the service is asked.
  */
 import { MAX_SENT_EVENTS } from "../../../../lib/limits.ts";
 import { MAX_RETAINED_MS } from "../../../../lib/postgres/outbox_retention.ts";
@@ -8,6 +9,7 @@ import type { Ports } from "../../../../lib/runtime/ports.ts";
 import { answered, callService } from "../deadlines.ts";
 import type { ReceiptCheck, RelayService } from "../service.ts";
 import type { OutboxSession } from "../session.ts";
+import type { WithdrawalReader } from "./withdrawal_reader.ts";
 
 export interface ReconcileDeps {
   service: RelayService;
@@ -16,12 +18,16 @@ export interface ReconcileDeps {
 }
 
 /** @returns whether there is more to do at once @throws ServiceFailure, or what the database says */
-export async function reconcile(session: OutboxSession, d: ReconcileDeps): Promise<boolean> {
+export async function reconcile(
+  session: OutboxSession,
+  withdrawals: WithdrawalReader,
+  d: ReconcileDeps,
+): Promise<boolean> {
   const receipt = session.lastReceipt, { clock, timers } = d.ports, began = clock();
   if (receipt === null || d.service.check === undefined) return false;
   const soon = <T>(work: Promise<T>): Promise<T> => answered(work, timers);
-  const check = (tenants: string[]): Promise<ReceiptCheck> =>
-    callService(() => d.service.check!(receipt, tenants), timers);
+  const check = (tenants: string[], withdrawnAfter?: number): Promise<ReceiptCheck> =>
+    callService(() => d.service.check!(receipt, tenants, withdrawnAfter), timers);
 
   /** Takes the turn, unless another relay has it or has moved on. */
   async function takeUnchanged(): Promise<boolean> {
@@ -34,12 +40,16 @@ export async function reconcile(session: OutboxSession, d: ReconcileDeps): Promi
   const expire = async (ageMs: number, isConfirmed: boolean): Promise<boolean> =>
     await soon(session.take("none")) !== null && await soon(session.expire(ageMs, isConfirmed));
 
-  const found = await check([]).catch(async (error) => {
+  const found = await check([], withdrawals.cursor).catch(async (error) => {
     await expire(MAX_RETAINED_MS, false);
     throw error;
   });
+  const hasWithdrawals = await soon(withdrawals.apply(session, found.withdrawn));
   // The age counts up to the check, however long ago that was.
-  if (found.surviving.includes(receipt)) return await expire(found.keepMs + clock() - began, true);
+  if (found.surviving.includes(receipt)) {
+    return await expire(found.keepMs + clock() - began, true) || hasWithdrawals;
+  }
+  if (hasWithdrawals) return true;
 
   if (!await takeUnchanged()) return false;
   const tenants = await soon(session.tenantsAfter(found.surviving)), deleted: string[] = [];

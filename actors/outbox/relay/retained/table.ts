@@ -1,6 +1,7 @@
 /** The table `pylota.relayed`, which retains relayed events. Every method runs in a turn; `session.ts` describes them. */
 import { ulidFloor } from "../../../../lib/ids.ts";
 import { MAX_RETAINED_MS } from "../../../../lib/postgres/outbox_retention.ts";
+import type { Withdrawn } from "../service.ts";
 import type { Receipt } from "../session.ts";
 import type { SessionClaim } from "../claim/session_claim.ts";
 import { arrayOf, byStamps, FRONT, type Query } from "../statements.ts";
@@ -83,6 +84,30 @@ const EXPIRE = byStamps((stamp) =>
   from expired`
 );
 
+/**
+ * Among the newest copies between the times $1 and $2, blanks those of the tenants $4, and the events of the tenants $5
+ * with the digests $6 (`digestOf`). A blank copy belongs to no service, so it is never queued again. It must stay,
+ * because the chain of receipts goes through it. A relay's role has no grant to update.
+ */
+const WITHDRAW = byStamps((stamp) =>
+  `with page as (
+    select relayed_at as start from pylota.relayed where relayed_at > $1 and relayed_at < $2
+      order by relayed_at desc offset ${EVENTS_AT_ONCE} limit 1
+  ), gone as (
+    delete from pylota.relayed e
+    where relayed_at >= coalesce((select start from page), $1) and relayed_at < $2 and service = $3 and case
+      when tenant_id in (select unnest($4::text[])) then true
+      when tenant_id in (select unnest($5::text[])) then encode(sha256(convert_to(
+        concat(tenant_id, chr(10), coalesce(event_id, id::text), chr(10), owner), 'UTF8'
+      )), 'hex') in (select unnest($6::text[]))
+    end
+    returning relayed_at, ordinal, receipt, tenant_id, id, created_at, ${stamp} as stamp
+  ), blanked as (
+    insert into pylota.relayed (relayed_at, ordinal, receipt, tenant_id, id, created_at, service, tenant, type, data, size)
+    select relayed_at, ordinal, receipt, tenant_id, id, created_at, '', '', '', '{}', 0 from gone
+  ) select json_agg(distinct stamp) as stamps, (select to_json(start) #>> '{}' from page) as next from gone`
+);
+
 export interface RetentionClocks {
   ages: RetainedAges;
   /** Unix ms. */
@@ -153,6 +178,19 @@ export class RetainedTable {
     ages.observe(Number(row!.now), JSON.parse(row!.newest ?? "null"));
     this.#floor = row!.floor ?? this.#floor;
     return Number(row!.events) > EVENTS_AT_ONCE;
+  }
+
+  /** @returns null as `requeue` does */
+  async withdraw({ tenants, events }: Withdrawn, before: string): Promise<{ next: string | null } | null> {
+    const [row] = await this.query(WITHDRAW(this.claim.hasStamps), [
+      this.#floor,
+      before,
+      this.claim.service,
+      arrayOf(tenants),
+      arrayOf([...new Set(events.map(({ tenant }) => tenant))]),
+      arrayOf(events.map(({ digest }) => digest)),
+    ]);
+    return this.#areOwn(row!) ? { next: row!.next ?? null } : null;
   }
 
   #areOwn({ stamps }: Record<string, string | null>): boolean {

@@ -13,11 +13,11 @@ const DECIDED = {
     count_day tenant_lower_case incident_begun incident_resolved
     failure undelivered oauth_token incident evidence retention`,
   "stays, or expires by itself":
-    "alert_limit count_journal count_usage tenant_deleted_name count_top ev_erased ev_request ev_staged import_record loss repair_recheck source_body tenant_deletion",
+    "alert_limit count_journal count_usage tenant_deleted_name count_top ev_erased ev_request ev_staged import_record loss outbox_withdrawal repair_recheck source_body tenant_deletion",
   "holds only hashes and keys, until its batch is rebuilt": "search search_batch search_state",
   "belongs to no tenant":
     `backlog_sample branding endpoints_revision ev_platform instance lines_revision local_secrets master_rotation
-    count_rollup count_writer last_import ordering outbox outbox_receipts partner payload_versions portal_options probe repair repair_fence schema sign_in tenant_deletions_used witness`,
+    count_rollup count_writer last_import ordering outbox outbox_receipts outbox_withdrawals partner payload_versions portal_options probe repair repair_fence schema sign_in tenant_deletions_used witness`,
 };
 
 Deno.test("deletion: every family of rows is removed with its tenant, or is known to stay", async () => {

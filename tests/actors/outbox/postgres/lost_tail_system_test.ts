@@ -1,27 +1,7 @@
 /** Emitted events survive a store that loses its last commits. The store is set back by rewriting its rows. */
 import assert from "node:assert/strict";
-import type { RelayDeps } from "../../../../actors/outbox/relay/relay.ts";
-import type { Connection } from "../../../../lib/postgres/connection.ts";
 import { restorePoint } from "../../ingest/restore_point.ts";
-import { eventually } from "../../../support/within.ts";
-import { drained, emit, numbersOf, outbox, postgres, type World } from "./outbox_world.ts";
-
-/** Relays what waits with a new relay, which then stops. @returns the numbers of the events that it sent */
-async function relayAll(w: World, app: Connection, changes: Partial<RelayDeps> = {}): Promise<number[]> {
-  const sent: number[] = [];
-  const relay = w.relay({
-    async send(events, ...rest) {
-      const results = await w.send(events, ...rest);
-      sent.push(...events.map((event) => JSON.parse(event).data.n));
-      return results;
-    },
-    ...changes,
-  });
-  await eventually("the relay is idle", () => !relay.busy);
-  await drained(app);
-  await relay.stop();
-  return sent;
-}
+import { drained, emit, numbersOf, outbox, postgres, relayAll } from "./outbox_world.ts";
 
 Deno.test(
   "outbox in PostgreSQL: a new relay sends only the lost events again, before newer ones",

@@ -93,7 +93,8 @@ class OutboxWorld implements World, AsyncDisposable {
       relayer: async () => ({ store: await this.api.services.outboxes.storeId(), environment: "test" }),
       ports: { ...postgresPorts, now: () => this.api.now },
       send: this.send,
-      check: (receipt, tenants) => checkReceipt(this.api.services.kv, receipt, tenants),
+      check: (receipt, tenants, withdrawnAfter) =>
+        checkReceipt(this.api.services.kv, receipt, tenants, { withdrawnAfter }),
       tell: async (state) => void (this.#told = state),
       failed: (what, error, fault) =>
         void this.failures.push(`${fault === undefined ? what : `${what} ${fault}`}: ${error}`),
@@ -189,3 +190,24 @@ export const queueOver = (
   clock: () => number = postgresPorts.clock,
 ): Promise<Queue> =>
   Queue.over(connection, service, { ages: new RetainedAges(clock), now: postgresPorts.now });
+
+/** Relays what waits with a new relay, which then stops. @returns the numbers of the events that it sent */
+export async function relayAll(
+  w: World,
+  app: Connection,
+  changes: Partial<RelayDeps> = {},
+): Promise<number[]> {
+  const sent: number[] = [];
+  const relay = w.relay({
+    async send(events, ...rest) {
+      const results = await w.send(events, ...rest);
+      sent.push(...events.map((event) => JSON.parse(event).data.n));
+      return results;
+    },
+    ...changes,
+  });
+  await eventually("the relay is idle", () => !relay.busy);
+  await drained(app);
+  await relay.stop();
+  return sent;
+}
