@@ -70,6 +70,7 @@ const OPERATIONS: Readonly<Record<string, Partial<OperationNames>>> = {
   "owners.getErasure": { id: "getPayloadErasure", result: "PayloadErasure" },
   "platformEvents.create": { id: "sendPlatformEvent", tag: "Events" },
   "outboxes.put": { id: "reportOutbox" },
+  "service.get": { id: "getServiceIdentity", result: "ServiceIdentity" },
   "alertRecipients.create": { result: "AlertRecipientList" },
   "alertRecipients.resend": { id: "resendAlertConfirmation", result: "AlertRecipientList" },
   "deadLetters.discard": { result: "DeadLetter" },

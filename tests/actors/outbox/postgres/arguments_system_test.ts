@@ -163,9 +163,8 @@ Deno.test(
     await busy.run("begin");
     await emit(busy, "order-2", { n: 3 });
 
-    await admin.run(installSql({}));
+    await Promise.all([admin.run(installSql({})), busy.run("commit")]);
     await app.call("emit", ["a", "order-1", '{"n":2}']);
-    await busy.run("commit");
     await app.run(`select pylota.emit(1, 2, 'order.paid', '{"n":4}'::jsonb)`);
     await assert.rejects(admin.run("set role reader; select pylota.emit(1, 2, 'a.b', '{}')"), {
       code: "42501",

@@ -1,5 +1,6 @@
 /** Every kind of copy of an outbox's database, against every kind of service. */
 import assert from "node:assert/strict";
+import { dirname } from "node:path";
 import type { Relayer } from "../../../../actors/outbox/relay/claim/origin.ts";
 import { Queue } from "../../../../actors/outbox/relay/queue.ts";
 import { RetainedAges } from "../../../../actors/outbox/relay/retained/ages.ts";
@@ -10,7 +11,7 @@ import { pgFaultOf } from "../../../../lib/postgres/faults.ts";
 import { postgresPorts } from "../../../support/postgres_ports.ts";
 import { json, pmail } from "../../../cli/support.ts";
 import { inFolder } from "../../../support/folder.ts";
-import { PgServer } from "../../../support/postgres.ts";
+import { ids, PgServer, PSQL } from "../../../support/postgres.ts";
 import { psql } from "../../../support/psql.ts";
 import { eventually, runProgram } from "../../../support/within.ts";
 import { drained, emit, numbersOf, outbox, postgres, type World } from "./outbox_world.ts";
@@ -164,6 +165,26 @@ Deno.test(
     assert.equal(await firstTurn(w, again, renamed), "looks_like_copy");
     assert.equal(await firstTurn(w, again, replaced), 1);
   }),
+);
+
+Deno.test(
+  "outbox copies: the relay resumes after pg_upgrade",
+  postgres,
+  outbox(async (w) => {
+    await production(w);
+    await using target = await PgServer.start();
+    await psql(w.server.url(), "drop schema pylota cascade");
+    await Promise.all([w.server.stop(), target.stop()]);
+    const { code, stdout } = await runProgram(`${dirname(PSQL)}/pg_upgrade`, [
+      ...["--old-bindir", dirname(PSQL), "--username", "pylota", "--no-sync", "--link"],
+      ...["--old-datadir", `${w.server.folder}/data`, "--old-port", `${w.server.port}`],
+      ...["--new-datadir", `${target.folder}/data`, "--new-port", `${target.port}`],
+    ], { ...ids, cwd: target.folder });
+    assert.equal(code, 0, stdout);
+    await target.go();
+    await psql(target.url("shop"), EMIT(2));
+    assert.equal(await firstTurn(w, target.url("shop"), PRODUCTION), 2);
+  }, {}),
 );
 
 Deno.test(

@@ -73,7 +73,8 @@ for (
         select string_agg(format('%I => %L::%s', name, case when type::text ~ 'json|]' then '{}' when type::text = 'name' then 'reports'
           when type::text = 'uuid' then gen_random_uuid()::text else '1' end, type), ', ')
         from unnest(proargtypes::regtype[], proargnames) argument (type, name)
-      )) as call from pg_proc where pronamespace = 'pylota'::regnamespace`);
+      )) as call from pg_proc where pronamespace = 'pylota'::regnamespace
+        and proname <> 'stamp' -- it only names the database`);
       assert.ok(calls.length > 100);
       for (const role of ["reports", "etl"]) {
         await admin.run(`set role ${role}`);
