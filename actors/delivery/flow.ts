@@ -24,6 +24,7 @@ import type { EndpointRow } from "../../lib/store/rows/endpoints.ts";
 import { type DeliverJob, type FanoutJob, isUrgent, type Job } from "../../lib/store/rows/jobs.ts";
 import { logContextOf } from "./model/log_context.ts";
 import type { FlowObserver } from "./model/observer.ts";
+import { CancelledEvents } from "./pipeline/cancelled_events.ts";
 import { type DeliverDeps, openDeliver, resultWithoutTurn } from "./pipeline/deliver.ts";
 import { type Delivery, expired, type OpenClaim, openClaim, type Result } from "./model/delivery.ts";
 import type { Target } from "./model/target.ts";
@@ -99,6 +100,7 @@ export class Flow {
   readonly #admission: AdmissionControl;
   readonly #attempts: AttemptRunner;
   readonly #activity: Activity;
+  readonly #cancelled: CancelledEvents;
   #claims = new Map<OpenClaim, Operation>();
   #handover: TimerId | null = null;
   #stopping = false;
@@ -113,6 +115,7 @@ export class Flow {
       expectsWork: () => this.busy,
     });
     d.background.onStop((graceMs) => this.stop(graceMs));
+    this.#cancelled = new CancelledEvents(d, (error) => d.observer.failed("withdraw", error));
     const maxAttempts = d.maxAttempts ?? 2 * d.maxInFlight;
     this.memory = new MemoryBudget(d.maxInFlight, () => this.#freed(), d, maxAttempts);
     const hosts = new HostGate({
@@ -163,7 +166,7 @@ export class Flow {
       stored: (endpoint) => this.#stored(endpoint),
       adopt: (claim) => this.#hold(claim),
       released: (claim) => this.#release(claim),
-      recorded: d.observer.recorded,
+      recorded: (result, gaveUp) => (this.#cancelled.recorded(result), d.observer.recorded(result, gaveUp)),
       closed: d.observer.closed,
       lost: d.observer.lost,
       unrecorded: d.observer.unrecorded,
@@ -214,6 +217,7 @@ export class Flow {
     await this.#drained(graceMs);
     this.rateLimits.stop();
     await this.recorder.stop();
+    await this.#cancelled.written();
     // What cannot be given back now is free when its claim runs out.
     await releaseClaims(this.#claims.keys(), this.d).catch((error) =>
       this.d.observer.failed("give_back", error)

@@ -8,13 +8,14 @@
  */
 import { notFound } from "../../../lib/errors.ts";
 import { takes } from "../../../lib/events/match.ts";
-import type { EndpointId } from "../../../lib/ids.ts";
+import type { EndpointId, EventKey } from "../../../lib/ids.ts";
 import type { Timers } from "../../../lib/runtime/ports.ts";
 import { pause } from "../../../lib/runtime/waits.ts";
 import { pendingJobs } from "../../../lib/store/jobs/pending_jobs.ts";
 import type { KvKey } from "../../../lib/store/key.ts";
 import type { Write } from "../../../lib/store/kv.ts";
 import type { DeliverItem, DeliverJob } from "../../../lib/store/rows/jobs.ts";
+import { withdrawEvents } from "../../outbox/relay/withdrawals.ts";
 import type { IncidentMonitor } from "../degradation/monitor.ts";
 import { type Directory, FRESH_MS } from "../endpoints/directory.ts";
 import type { CancelChoice } from "../model/cancellations.ts";
@@ -54,7 +55,9 @@ export async function cancel(
   const marked = await cancelWaiting(endpoint, fits, d), made = d.ids.ulid();
   await storeCancellation(endpoint, choice, made, d);
   if (d.deliveries && d.instances() > 1) await pause(FRESH_MS, d.timers);
-  const left = await countChosen(target, choice, (one) => fits(one) && one.event < made, d);
+  const chosen = new Set<EventKey>();
+  const left = await countChosen(target, choice, (one) => fits(one) && one.event < made, d, Infinity, chosen);
+  await withdrawEvents(d, chosen);
   if (left.count > 0) {
     const current = await currentTarget(endpoint, d);
     d.flow.endCancelled(current);
@@ -96,14 +99,18 @@ async function failingTypesEnded({ row }: Target, choice: CancelChoice, d: Cance
 
 type Fits = (item: DeliverItem) => boolean;
 
-/** Marks those that wait in the store. @returns how many. */
+/** Marks those that wait in the store, and withdraws their events from outboxes. @returns how many. */
 export async function cancelWaiting(
   endpoint: EndpointId,
   fits: Fits,
   d: WaitingDeps & LineDeps,
 ): Promise<number> {
+  const events = new Set<EventKey>();
+  const noted: Fits = (item) => fits(item) && Boolean(events.add(item.event));
   // Those in lines first: they would be sent once the ones before them have ended.
-  return await cancelPlaces(endpoint, fits, d) + await cancelJobs(endpoint, fits, d);
+  const count = await cancelPlaces(endpoint, noted, d) + await cancelJobs(endpoint, noted, d);
+  await withdrawEvents(d, events);
+  return count;
 }
 
 /** Those that job rows hold. @returns how many. */

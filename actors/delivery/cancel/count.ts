@@ -65,13 +65,14 @@ export async function chosenBy(
     (delivery.type === undefined || !cancellations?.selects(delivery));
 }
 
-/** @param limit how many deliveries it examines */
+/** @param limit how many deliveries it examines @param chosen gets the events of the counted deliveries that `cancelWaiting` cannot mark */
 export async function countChosen(
   target: Target,
   choice: CancelChoice,
   fits: Fits,
   d: CountDeps,
   limit: number = Infinity,
+  chosen?: Set<EventKey>,
 ): Promise<Cancelled> {
   const { id } = target.row, unstarted = new Set(d.flow.unstarted(id).map(({ item }) => item.event));
   // Fanout jobs come first, because deliveries move on from there.
@@ -81,6 +82,7 @@ export async function countChosen(
   limit -= unrouted.size;
   const exact = await readWaiting() && isComplete;
   const open = await withoutEnded(id, held, [...unrouted.values()], d.kv);
+  for (const { item } of open) chosen?.add(item.event);
   const living = await livingAmong(open.flatMap(({ by }) => by ?? []), d);
   const under_way = open.filter(({ by, item }) => living.has(by) && !unstarted.has(item.event)).length;
   return { count: count + open.length - under_way, under_way, ...!exact && { exact } };

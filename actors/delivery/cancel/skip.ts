@@ -3,6 +3,7 @@ import { invalidState } from "../../../lib/errors.ts";
 import type { StoredEvent } from "../../../lib/store/events/event_store.ts";
 import type { Write } from "../../../lib/store/kv.ts";
 import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
+import { withdrawEvents } from "../../outbox/relay/withdrawals.ts";
 import { readState } from "../attempts/delivery_state.ts";
 import { cancelIn } from "../order/cancel_places.ts";
 import { isDeadLetter, isItemOf } from "../order/holders.ts";
@@ -28,6 +29,7 @@ export async function skip(
       "Retry in a few seconds, when this attempt has ended.",
     );
   }
+  await withdrawEvents(d, [event.key]);
   if (extra.length > 0) await d.committer.commit({ checks: [], writes: extra });
   return true;
 }

@@ -30,6 +30,7 @@ import {
 } from "../../../lib/store/rows/erasures.ts";
 import { eventKeys } from "../../../lib/store/rows/events.ts";
 import { ownerKeys } from "../../../lib/store/rows/owners.ts";
+import { withdrawEvents } from "../../outbox/relay/withdrawals.ts";
 import type { LineDeps } from "../order/changes.ts";
 import type { WaitingDeps } from "../scheduling/make_due.ts";
 import type { Target } from "../model/target.ts";
@@ -231,6 +232,7 @@ export class Erasures {
       await leaveLines(d, targets, events);
       for (const key of events.keys()) erased.add(key);
     }
+    await withdrawEvents(d, erased);
     if (!stopping?.()) await endJobs(d, targets, erased, waiting);
     if (!stopping?.()) await scrubPayloads(d.kv, tenant, erased);
     return erased.size;

@@ -30,7 +30,7 @@ for (const isPrevious of [false, true]) {
 
       for (
         const [method, path, body] of [
-          ["POST", "/v1/tenants/customer_42/payload-erasures", { owner: "private é" }],
+          ["POST", "/v1/tenants/customer_42/payload-erasures", { owner_id: "private é" }],
           ["DELETE", "/v1/tenants/leaving"],
           ["DELETE", `/v1/events/${ownerless!.id}/payload`],
         ] as const
