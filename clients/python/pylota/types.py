@@ -592,7 +592,7 @@ class EventType(TypedDict):
     updated_at: str
 
 
-class Service(TypedDict):
+class ServiceIdentity(TypedDict):
     # The environment's name and the store's id, such as `production/01K6H0Q2V9ZC3M5N7P9R1S3T5V`.
     id: str
 

@@ -936,7 +936,7 @@ class AsyncOutboxes(_Group):
 
 
 class AsyncService(_Group):
-    async def get(self) -> types.Service:
+    async def get(self) -> types.ServiceIdentity:
         """Identify this service, so that a relay of your own can refuse a copy of another service's table."""
         return await self._call("GET", ("v1", "service"))
 

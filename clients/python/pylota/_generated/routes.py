@@ -932,7 +932,7 @@ class Outboxes(_Group):
 
 
 class Service(_Group):
-    def get(self) -> types.Service:
+    def get(self) -> types.ServiceIdentity:
         """Identify this service, so that a relay of your own can refuse a copy of another service's table."""
         return self._call("GET", ("v1", "service"))
 
