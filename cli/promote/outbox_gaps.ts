@@ -1,5 +1,5 @@
 /** Finds, for each outbox, the span of emitted events that a restored store has lost and no relay can send again. */
-import { MAX_RETAINED_MS } from "../../actors/outbox/relay/session.ts";
+import { MAX_RETAINED_MS } from "../../lib/postgres/outbox_retention.ts";
 import type { Standing } from "../../actors/promotion/protocol.ts";
 import { shownAddress } from "../../lib/postgres/address.ts";
 import { type Line, Refused } from "../command.ts";

@@ -24,7 +24,7 @@ import type { TokenRow } from "./rows/endpoint_auth.ts";
 import type { PayloadErasureRow } from "./rows/erasures.ts";
 import type { NotificationRow } from "./rows/mail.ts";
 import { HOLE_KEPT_MS } from "./rows/order.ts";
-import { RECEIPTS_KEPT_MS } from "./rows/outboxes.ts";
+import { RECEIPTS_KEPT_MS, WITHDRAWALS_KEPT_MS } from "./rows/outboxes.ts";
 import { recoveryKeys, type RecoveryRow } from "./rows/recoveries.ts";
 import type { DuplicatesRow } from "./rows/duplicates.ts";
 import type { MissingFormsRow } from "./rows/missing_forms.ts";
@@ -103,6 +103,8 @@ const ENDS: Record<string, (row: Row, now: number) => number> = {
   sequence_hole: (_, now) => now + HOLE_KEPT_MS,
   loss: ({ key }) => ulidTime(key[1] as string) + LOSSES_KEPT_MS,
   outbox_receipts: (_, now) => now + RECEIPTS_KEPT_MS,
+  outbox_withdrawal: ({ key }) => (key[1] as number) + WITHDRAWALS_KEPT_MS,
+  outbox_withdrawals: ({ value }) => (value as number) + WITHDRAWALS_KEPT_MS,
   ev_deleted: (_, now) => now + VISIBILITY_MS,
 };
 

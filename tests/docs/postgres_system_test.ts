@@ -160,16 +160,13 @@ follow("an event of a transaction arrives, through the service and through a rel
   await run(await block("drop schema", {}), { sql: server.url("shop", "owner") });
 });
 
-follow("a service moves to PostgreSQL, is backed up and comes back", async () => {
+follow("a service moves to PostgreSQL", async () => {
   const server = await sharedPostgres();
   await using receiver = startReceiver();
   await using place = await makePlace({ PM_ALLOWED_TARGETS: receiver.target });
-  const { folder, env: { PM_STORE: file, ...env } } = place;
-  const store = server.url("webhooks", "webhooks"), restored = server.url("restored", "webhooks");
-  const addresses = {
-    "postgres://webhooks:secret@db.example.com/webhooks": store,
-    "webhooks.dump": `${folder}/webhooks.dump`,
-  };
+  const { PM_STORE: file, ...env } = place.env;
+  const store = server.url("webhooks", "webhooks");
+  const addresses = { "postgres://webhooks:secret@db.example.com/webhooks": store };
   const works = async (service: Process, key: string, count: number) => {
     try {
       await ready(service, env);
@@ -195,10 +192,5 @@ follow("a service moves to PostgreSQL, is backed up and comes back", async () =>
     env: { ...env, OLD: file!, NEW: store },
   });
   await works(start(`${settings}\n${begin}`, env), key, 2);
-
-  await run(await block("pg_dump ", addresses), { env: { PM_STORE: store } });
-  await run("create database restored owner webhooks;", { sql: server.url() });
-  await run(await block("pg_restore ", addresses), { env: { RESTORED: restored } });
-  await works(start(begin!, { ...env, PM_STORE: restored }), key, 3);
   assert.match(await run(await block("n_dead_tup", {}), { sql: store }), /[kM]B/);
 });

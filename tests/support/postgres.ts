@@ -16,6 +16,7 @@ import { reservePort } from "./free_port.ts";
 import { createDataFolder } from "./postgres_template.ts";
 
 const SUPERUSER = "pylota";
+const INITDB_ARGS = ["-U", SUPERUSER, "-A", "trust", "-E", "UTF8", "--no-locale", "--no-sync"];
 /** The user "nobody". */
 const NOBODY = 65_534;
 
@@ -62,8 +63,7 @@ export class PgServer implements AsyncDisposable {
   /** Makes a server and starts it. `await using` removes it. */
   static async start(options: PgOptions = {}): Promise<PgServer> {
     const folder = await makeFolder();
-    const args = ["-U", SUPERUSER, "-A", "trust", "-E", "UTF8", "--no-locale", "--no-sync"];
-    await createDataFolder(join(folder, "data"), join(BINARIES!, "initdb"), args, ids);
+    await createDataFolder(join(folder, "data"), join(BINARIES!, "initdb"), INITDB_ARGS, ids);
     const server = new PgServer(folder, await reservePort(), options);
     await server.go();
     return server;
@@ -110,6 +110,22 @@ export class PgServer implements AsyncDisposable {
     ], { ...ids, cwd: "/" });
     if (copied.code !== 0) throw new Error(`pg_basebackup: ${copied.stderr}`);
     const server = new PgServer(folder, await reservePort(), options);
+    await server.go();
+    return server;
+  }
+
+  /** Stops this server for good, and moves its data to a new cluster with `pg_upgrade`. */
+  async upgrade({ isSamePort = false } = {}): Promise<PgServer> {
+    const folder = await makeFolder(), port = await reservePort();
+    await createDataFolder(join(folder, "data"), join(BINARIES!, "initdb"), INITDB_ARGS, ids);
+    const server = new PgServer(folder, isSamePort ? this.port : port, this.options);
+    await this.stop();
+    const { code, stdout } = await runProgram(join(BINARIES!, "pg_upgrade"), [
+      ...["--old-bindir", BINARIES!, "--username", SUPERUSER, "--no-sync", "--link"],
+      ...["--old-datadir", join(this.folder, "data"), "--old-port", `${port}`],
+      ...["--new-datadir", join(folder, "data"), "--new-port", `${port}`],
+    ], { ...ids, cwd: folder });
+    if (code !== 0) throw new Error(`pg_upgrade: ${stdout}`);
     await server.go();
     return server;
   }

@@ -1,0 +1,148 @@
+/** Which stores in PostgreSQL are held, with the server's own tools. */
+import assert from "node:assert/strict";
+import { dirname } from "node:path";
+import { HOUR_MS } from "../../../lib/limits.ts";
+import { jobKeys } from "../../../lib/store/rows/jobs.ts";
+import { openStore } from "../../support/deno_store.ts";
+import { PgServer, PSQL, whyNoPostgres } from "../../support/postgres.ts";
+import { psql } from "../../support/psql.ts";
+import { sharedPostgres } from "../../support/shared_postgres.ts";
+import { eventually, runProgram } from "../../support/within.ts";
+import { Site } from "./support.ts";
+
+const postgres = { ignore: whyNoPostgres !== null };
+
+async function loadDump(from: string, to: string): Promise<void> {
+  const script = '"$0/pg_dump" --format=custom "$1" | "$0/pg_restore" --clean --if-exists --dbname="$2"';
+  const { code, stderr } = await runProgram("sh", ["-euc", script, dirname(PSQL), from, to]);
+  assert.equal(code, 0, stderr);
+}
+
+/** The server may have been away, so the request is repeated with its id. @returns the event's sequence */
+const sendSurely = (site: Site, n: string): Promise<number> =>
+  eventually(`${n} is accepted`, async () => {
+    const event = { tenant: "shop", type: "order.paid", data: { n }, owner: "cart", event_id: n };
+    return (await site.call("POST", "/events", event)).body.event?.sequence;
+  });
+
+Deno.test(
+  "H1: a dump in another database and a template's clone are held, and the original goes on",
+  postgres,
+  async () => {
+    const server = await sharedPostgres();
+    await using site = await Site.open({ PM_STORE: server.url() });
+    await site.running.stop();
+    await psql(server.url("template1"), "create database dumped");
+    await psql(server.url("template1"), "create database cloned template postgres");
+    await loadDump(server.url(), server.url("dumped"));
+    await server.stop("immediate");
+    await server.go();
+    const cases = [
+      [server.url("dumped"), "other_database"],
+      [server.url("cloned"), "other_database"],
+      [server.url("dumped"), "other_database"],
+      [server.url().replace("127.0.0.1", "localhost"), null],
+    ] as const;
+    for (const [PM_STORE, hold] of cases) {
+      const { stop } = await site.start("any", { PM_STORE });
+      assert.equal(await site.hold(), hold, PM_STORE);
+      await stop();
+    }
+  },
+);
+
+Deno.test(
+  "H1: a dump that takes the store's place under a running instance is held at once",
+  postgres,
+  async () => {
+    const server = await sharedPostgres(), admin = server.url("template1");
+    await psql(admin, "create database dumped");
+    await using site = await Site.open({ PM_STORE: server.url() });
+    const { path } = await site.endpoint("a");
+    await site.stopSending({ PM_STORE: server.url() });
+    await site.send("cancelled");
+    await loadDump(server.url(), server.url("dumped"));
+    await site.ok("POST", `${path}/cancellations`, {});
+    await site.running.stop();
+
+    await site.start("live", { PM_STORE: server.url() });
+    await psql(admin, "drop database postgres with (force)");
+    await psql(admin, "alter database dumped rename to postgres");
+    await eventually("it is held", async () => (await site.call("GET", "/status")).body.hold);
+    await sendSurely(site, "while-held");
+    assert.deepEqual(site.arrived, []);
+  },
+);
+
+Deno.test(
+  "O2: an asynchronous failover goes on by itself, and no sequence comes twice",
+  postgres,
+  async () => {
+    await using primary = await PgServer.start();
+    await using site = await Site.open({ PM_STORE: primary.url() });
+    await site.endpoint("a", { ordering: "owner" });
+    await site.send("kept", { owner: "cart" });
+    await site.arrives("/a kept");
+    await using standby = await primary.standby();
+    await standby.stop();
+    const lost = await sendSurely(site, "lost");
+    await site.arrives("/a lost");
+
+    await primary.stop("immediate");
+    await Object.assign(standby, { port: primary.port }).go();
+    await standby.promote();
+    assert.ok(await sendSurely(site, "later") > lost);
+    await site.arrives("/a later");
+    await site.running.restart();
+    assert.equal(await site.hold(), null);
+    await site.running.stop();
+  },
+);
+
+Deno.test(
+  "H1: a base backup is held under another name, and after a recovery to an earlier time",
+  postgres,
+  async () => {
+    await using primary = await PgServer.start();
+    await using site = await Site.open({ PM_STORE: primary.url() });
+    await site.running.stop();
+    // A backup from last night has the heartbeat of an instance that ran then.
+    const { kv } = await openStore(primary.url()), at = Date.now() - 8 * HOUR_MS;
+    await kv.atomic().set(jobKeys.heartbeat("last night" as never), { at, started_at: at }).commit();
+    kv.close();
+    await using copy = await primary.standby();
+    await using recovered = await primary.standby();
+    await copy.stop();
+    await Deno.remove(`${copy.folder}/data/standby.signal`);
+    await Promise.all([copy.go(), recovered.promote()]);
+
+    for (
+      const [server, PM_ENV_NAME, hold] of [[copy, "staging", "other_environment"], [
+        recovered,
+        "",
+        "recovered",
+      ]] as const
+    ) {
+      const { stop } = await site.start("any", { PM_STORE: server.url(), PM_ENV_NAME });
+      assert.equal(await site.hold(), hold);
+      await stop();
+    }
+  },
+);
+
+Deno.test(
+  "H1: pg_upgrade under a running instance goes on by itself, and so does its next start",
+  postgres,
+  async () => {
+    await using before = await PgServer.start();
+    await using site = await Site.open({ PM_STORE: before.url() });
+    await site.endpoint("a");
+    await sendSurely(site, "before");
+    await using _after = await before.upgrade({ isSamePort: true });
+    assert.equal(await sendSurely(site, "after"), 2);
+    await site.arrives("/a after");
+    await site.running.restart();
+    assert.equal(await site.hold(), null);
+    await site.running.stop();
+  },
+);
