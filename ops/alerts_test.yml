@@ -347,6 +347,24 @@ tests:
               summary: "The store takes no events from 2 of the instances: full."
               fix: "GET /ready says what to do. Callers get 503, and accepted events wait. See docs/operate/monitoring.md, Store outages."
 
+  - name: a held store pages once, though its events wait
+    interval: 1m
+    input_series:
+      - series: 'store_held{job="pylota-webhooks",instance="a"}'
+        values: "1x40 0x19"
+      - series: 'webhook_ssrf_blocked_total{job="pylota-webhooks",instance="a"}'
+        values: "0x60"
+      - series: 'jobs_oldest_due_age_ms{job="pylota-webhooks",instance="a"}'
+        values: "700000x42 0x17"
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 30m
+        exp_samples:
+          - { labels: '{alertname="WebhooksStoreHeld"}', value: 1 }
+      - expr: *firing
+        eval_time: 50m
+        exp_samples: []
+
   - name: outages that are too short to page suppress nothing
     interval: 1m
     input_series:

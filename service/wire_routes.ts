@@ -124,7 +124,9 @@ export function wireServices(foundation: Foundation, parts: RouteParts): Service
           missingConnections: opened.missingConnections,
           working: () => state.working,
           ingestionStuckMs: () => ingestionActivity(system.background).status().stuckMs,
-        }).then((checks) => system.isDelivering ? checks : checks.map(withDeliveriesOff)),
+        }).then((checks) =>
+          system.isDelivering ? checks : checks.map((check) => withDeliveriesOff(check, system.hold()))
+        ),
       SHARED_ANSWER_MS,
       clock,
     ),

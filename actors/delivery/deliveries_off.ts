@@ -4,6 +4,7 @@
  */
 import { ApiError } from "../../lib/errors.ts";
 import type { GuardedHttp } from "../../lib/http/guard/guarded_http.ts";
+import { describeHold, type Hold } from "../../lib/store/live/hold.ts";
 import type { LiveState } from "../../lib/store/live/live_state.ts";
 import type { Check } from "./readiness.ts";
 
@@ -36,9 +37,11 @@ export const deliveriesOff = (action: string): ApiError =>
     "Use the live service, or restart this one without --no-deliveries and PM_DELIVERIES=off.",
   );
 
-/** The instance stays ready, so that a load balancer lets people look at it. */
-export const withDeliveriesOff = (check: Check): Check =>
-  check.name === "work" && check.ok ? { ...check, message: DELIVERIES_OFF_NOTE } : check;
+/** The instance stays ready, so that a load balancer lets events in. */
+export const withDeliveriesOff = (check: Check, hold: Hold | null): Check =>
+  check.name === "work" && check.ok
+    ? { ...check, message: hold ? describeHold(hold) : DELIVERIES_OFF_NOTE }
+    : check;
 
 /** The last line of defence: every delivery and token request passes through `send`. */
 export const withoutSending = (http: GuardedHttp): GuardedHttp => ({

@@ -4091,8 +4091,15 @@ export type WebhookStatusAnswer = {
   state: "ok" | "warning" | "incident";
   /** `incident`: the service has a fault or is not `delivering`, or the outages are `widespread`. Single receivers that are down do not count. `unknown`: the key may not see a fault. */
   service_state: "ok" | "unknown" | "incident";
-  /** False: this instance runs with `--no-deliveries`. */
+  /** False: the store is held, or this instance runs with `--no-deliveries`. */
   delivering: boolean;
+  /** Present while the store is held, because it may not be the live one. */
+  hold?: {
+    /** Such as `backup`, `other_database` or `other_environment`. */
+    reason: string;
+    message: string;
+    fix: string;
+  };
   /** One page. Faults of the service come first, then those of the sender, then those of receivers, each with the newest first. */
   incidents: Array<{
     /** Who has to act. `service`: its operator. `sender`: the application whose events are rejected or lack a form, or a source that refuses requests. `receiver`: the endpoint's owner. */

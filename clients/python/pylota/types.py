@@ -872,6 +872,13 @@ class CustomHeaders(TypedDict):
     sensitive: List[str]
 
 
+class StatusReportHold(TypedDict):
+    # Such as `backup`, `other_database` or `other_environment`.
+    reason: str
+    message: str
+    fix: str
+
+
 class StatusReportIncidentChange(TypedDict):
     kind: Literal["destination", "url", "auth", "tls", "headers", "secret", "overlap", "signatures", "code", "payload_version", "format", "timeout", "success_statuses", "schema"]
     # Such as `The URL was changed`.
@@ -978,8 +985,10 @@ class StatusReport(TypedDict):
     state: Literal["ok", "warning", "incident"]
     # `incident`: the service has a fault or is not `delivering`, or the outages are `widespread`. Single receivers that are down do not count. `unknown`: the key may not see a fault.
     service_state: Literal["ok", "unknown", "incident"]
-    # False: this instance runs with `--no-deliveries`.
+    # False: the store is held, or this instance runs with `--no-deliveries`.
     delivering: bool
+    # Present while the store is held, because it may not be the live one.
+    hold: NotRequired[StatusReportHold]
     # One page. Faults of the service come first, then those of the sender, then those of receivers, each with the newest first.
     incidents: List[StatusReportIncident]
     # Pass it as `cursor` for further incidents.

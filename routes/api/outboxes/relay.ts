@@ -24,6 +24,7 @@ const common = {
   scope: "platform",
   tag: "outboxes",
   status: 200,
+  whileHeld: false,
 } as const;
 
 export const relayRoutes: Route<ReceiptDeps & Uses<"budgetOf" | "isDelivering" | "config">>[] = [

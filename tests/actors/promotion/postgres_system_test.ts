@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { dirname } from "node:path";
 import { HOUR_MS } from "../../../lib/limits.ts";
 import { jobKeys } from "../../../lib/store/rows/jobs.ts";
+import { storeKeys } from "../../../lib/store/rows/store.ts";
 import { openStore } from "../../support/deno_store.ts";
 import { PgServer, PSQL, whyNoPostgres } from "../../support/postgres.ts";
 import { psql } from "../../support/psql.ts";
@@ -144,5 +145,28 @@ Deno.test(
     await site.running.restart();
     assert.equal(await site.hold(), null);
     await site.running.stop();
+  },
+);
+
+Deno.test(
+  "production removes a trial's secrets from its database, and creates no store",
+  postgres,
+  async () => {
+    const PM_STORE = (await sharedPostgres()).url(),
+      production = { PM_STORE, PM_ENV: "production", PM_FIRST_KEY: "", PM_ALLOWED_TARGETS: "" };
+    await using site = new Site();
+    await assert.rejects(site.start("any", production), /there is none at/);
+    assert.equal(
+      await psql(PM_STORE, "select count(*) from pg_namespace where nspname = 'pylota_store'"),
+      "0",
+    );
+
+    await (await site.start("any", { PM_STORE, PM_MASTER_KEY: "", PM_KEY_PEPPER: "", PM_HASH_KEY: "" }))
+      .stop();
+    const { kv } = await openStore(PM_STORE),
+      read = async () => (await kv.get(storeKeys.localSecrets())).value;
+    using _ = { [Symbol.dispose]: () => kv.close() };
+    await site.start("any", { ...await read(), ...production, PM_HOST: "127.0.0.1" });
+    assert.equal(await read(), null);
   },
 );
