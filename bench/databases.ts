@@ -1,5 +1,9 @@
 /** Databases that live as long as one measure, on a PostgreSQL server that others may use, too. */
+import { Buffer } from "node:buffer";
 import { Connection } from "../lib/postgres/connection.ts";
+import { encodeKey } from "../lib/store/drivers/key_bytes.ts";
+import { decodeValue, encodeValue } from "../lib/store/drivers/postgres/values.ts";
+import { type SchemaRow, storeKeys } from "../lib/store/rows/store.ts";
 import { postgresPorts } from "../tests/support/postgres_ports.ts";
 import { PSQL } from "../tests/support/postgres.ts";
 
@@ -38,7 +42,26 @@ export async function createDatabase(server: string, template?: string): Promise
   const url = new URL(server);
   url.pathname = `bench_${++made}`;
   await run(server, `create database bench_${made}${template ? ` template ${databaseName(template)}` : ""}`);
+  if (template !== undefined) await forgetOrigin(url.href);
   return url.href;
+}
+
+/** A clone of a store would start held. Without the record of its database it starts as the original does. */
+async function forgetOrigin(url: string): Promise<void> {
+  const row = `key = decode('${
+    Buffer.from(encodeKey(storeKeys.schema()), "latin1").toString("hex")
+  }', 'hex')`;
+  const { hex } = await firstRow(
+    url,
+    `select encode(value, 'hex') as hex from pylota_store.rows where ${row}`,
+  );
+  const { database: _, ...schema } = decodeValue(Buffer.from(hex as string, "hex")) as SchemaRow;
+  await run(
+    url,
+    `update pylota_store.rows set value = decode('${
+      encodeValue(schema).toString("hex")
+    }', 'hex') where ${row}`,
+  );
 }
 
 export const dropDatabase = (server: string, url: string): Promise<void> =>

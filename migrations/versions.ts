@@ -57,6 +57,8 @@ export const VERSIONS: readonly StoreVersion[] = [
   // A resend may replace a transformation's output, also with the envelope.
   // An event's row may leave out a head that names the owner.
   // An attempt may have the error `missing_form`.
+  // The schema row may have a hold and a floor of sequences, and an owner's sequences may have a hole.
+  // An endpoint may have stored cancellations.
   { version: 11, release: "0.16.0" },
 ];
 

@@ -159,6 +159,13 @@ export const BREAKS: readonly Break[] = [
     test: "only what the source verified",
   },
   {
+    invariant: "H1",
+    fault: "a held store starts with its deliveries on",
+    was: "if (liveState.hold === null) return { ...foundation, liveState };",
+    is: "if (liveState) return { ...foundation, liveState };",
+    test: "a backup accepts events and sends none",
+  },
+  {
     invariant: "P1",
     fault: "a job row carries the envelope",
     was: "item: { event: key, id, type,",

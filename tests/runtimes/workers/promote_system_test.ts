@@ -24,7 +24,7 @@ Deno.test("workers: a restored backup is held until the transfer key promotes it
   await expecting(200, call("PATCH", `/v1/webhooks/${id}`, { paused: true }));
   await send("cancelled");
   await json(settings, ["store", "copy", "--backup", "--from", store, "--to", backup]);
-  await expecting(200, call("POST", `/v1/webhooks/${id}/cancellations`, {}));
+  await expecting(202, call("POST", `/v1/webhooks/${id}/cancellations`, {}));
   await call("DELETE", `/v1/keys/${key.id}`);
   const exported = await pmail({ PYLOTA_URL, PYLOTA_KEY: FIRST_KEY }, "audit", "list", "--format", "jsonl");
   await Deno.writeTextFile(audit, exported.stdout);
@@ -32,7 +32,7 @@ Deno.test("workers: a restored backup is held until the transfer key promotes it
   await json(settings, ["store", "freeze", "--store", store, "--yes"]);
   await json(settings, ["store", "copy", "--from", backup, "--to", store, "--replace", "--yes"]);
   assert.equal((await expecting(200, call("GET", "/v1/status"))).hold.reason, "backup");
-  await expecting(401, call("POST", "/v1/store/promotion/finish", {}));
+  await expecting(403, call("POST", "/v1/store/promotion/finish", {}));
   await json(settings, ["store", "promote", "--store", store, "--audit", audit]);
 
   await expecting(401, makeApi(env.PM_PORT!, key.secret)("GET", "/v1/status"));

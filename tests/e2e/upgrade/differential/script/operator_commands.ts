@@ -70,6 +70,7 @@ async function store(s: Session): Promise<void> {
   await s.run("store compact --store copy.db", { varies });
   await s.run("store freeze --store copy.db");
   await s.run("store thaw --store copy.db");
+  await s.run("store promote --store copy.db --yes", { varies: /20\d\d-\S+.*/ });
   await s.run("secrets export", { varies: /(?<=PM_\w+=).+|^[\w+/]{43}=$/ });
   await s.run("secrets rotate-master", { env: { PM_MASTER_KEY_NEXT: NEXT_MASTER_KEY } });
 }
