@@ -7,6 +7,7 @@ import { dirname } from "node:path";
 import { secretsPath } from "../../lib/settings/local_secrets.ts";
 import { exists, FOLDER_MODE, hasCode, PRIVATE_MODE } from "../../runtimes/shared/files.ts";
 import { HOLD_EFFECT, HOLD_FIX } from "../../lib/store/live/hold.ts";
+import { isTrial } from "../../lib/store/live/recognise.ts";
 import type { StoredHold } from "../../lib/store/rows/store.ts";
 import { VERSIONS } from "../../migrations/versions.ts";
 import { copyStore, mustBeFile } from "./copy_store.ts";
@@ -94,11 +95,12 @@ async function copyWithSecrets(
   hold: StoredHold,
 ): Promise<Copied & { secrets: string | null; schema_version: number }> {
   const { schema, ...copied } = await copyStore(from, to, line.host, hold);
-  const isProduction = [line.env.PM_ENV, schema?.environment].includes("production");
-  const secrets = isProduction ? null : await copySecrets(from, to).catch(async (error) => {
-    await rm(to);
-    throw error;
-  });
+  const secrets = !isTrial(schema?.environment, line.env)
+    ? null
+    : await copySecrets(from, to).catch(async (error) => {
+      await rm(to);
+      throw error;
+    });
   return { secrets, ...copied, schema_version: schema?.version ?? 0 };
 }
 

@@ -6,7 +6,7 @@
 import { SECOND_MS } from "../../lib/limits.ts";
 import { realClock } from "../../lib/runtime/ports.ts";
 import { driverIn } from "../../lib/store/open_store.ts";
-import type { Copied } from "../../lib/store/transfer/write_page.ts";
+import { HOLD_FIX } from "../../lib/store/live/hold.ts";
 import { byteSize } from "../../lib/text/text.ts";
 import { compactStore } from "../backup/compact_store.ts";
 import { type Command, CommandLineError, type Line, Refused } from "../command.ts";
@@ -15,7 +15,7 @@ import { promoteCommand } from "../promote/command.ts";
 import { storeArgument, storeOption } from "../store_argument.ts";
 import { copyOpened, freezeAndDrain, withEnd, withSource, withTarget } from "../transfer/ends.ts";
 import { mustBeStore, mustExist } from "../transfer/places.ts";
-import { runTransfer, type TransferOptions } from "../transfer/run_transfer.ts";
+import { runTransfer, type TransferOptions, type Transferred } from "../transfer/run_transfer.ts";
 import { serviceUrlIn } from "../transfer/service_client.ts";
 import { Salvage } from "../transfer/salvage.ts";
 import { announceStore } from "../store_target.ts";
@@ -68,7 +68,7 @@ const copyCommand: Command = {
       progress: makeProgress(),
       notice,
     };
-    const { secrets = false, ...copied }: Copied & { secrets?: boolean } = overApi
+    const { secrets = false, ...copied }: Transferred & { secrets?: boolean } = overApi
       ? await withSource(
         line,
         from,
@@ -95,7 +95,7 @@ const copyCommand: Command = {
       },
       `${shown(line, to)}: ${copied.rows} rows, ${copied.bytes} bytes, in ${seconds} s. ` +
         `Each row was read back and compared.\n` + (salvage ? `${salvage.report()}\n` : "") +
-        nextSteps(from, to, secrets, line.has("backup")),
+        nextSteps(from, to, { secrets, held: copied.held }),
     );
   },
 };
@@ -210,13 +210,17 @@ function sideOf(line: Line, option: string, given = line.text(option)): URL | st
 const shown = ({ host }: Line, side: URL | string): string =>
   side instanceof URL ? `api+${side.href.replace(/\/$/, "")}` : driverIn(host.storage, side).show(side);
 
-function nextSteps(from: URL | string, to: URL | string, secrets: boolean, isBackup: boolean): string {
+function nextSteps(
+  from: URL | string,
+  to: URL | string,
+  { secrets, held }: { secrets: boolean; held: boolean },
+): string {
   const ofSecrets = to instanceof URL
     ? ""
     : secrets
     ? "Its secrets went with it.\n"
     : "Its secrets are those of the service's environment.\n";
-  if (isBackup) return `${ofSecrets}The copy is held, and the source goes on as before.`;
+  if (held) return `${ofSecrets}The copy is held. ${HOLD_FIX}`;
   const target = to instanceof URL
     ? "The service runs on it now, with the old one's API keys."
     : "Name it in PM_STORE and start the service.";

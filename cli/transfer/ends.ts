@@ -6,14 +6,20 @@ import { transferEnded, type TransferStatus } from "../../actors/transfer/status
 import { realIds, realNow } from "../../lib/runtime/ports.ts";
 import { digestOf } from "../../lib/store/transfer/page.ts";
 import { readPage } from "../../lib/store/transfer/read_page.ts";
-import type { Copied } from "../../lib/store/transfer/write_page.ts";
 import { VERSIONS } from "../../migrations/versions.ts";
 import { TRANSFER_PREFIX } from "../../routes/transfer/route.ts";
 import { TRANSFER_ROUTES } from "../../routes/transfer/rows.ts";
 import type { ProcessHost } from "../../service/host.ts";
 import type { Line } from "../command.ts";
 import { holdStore, mustBeNew, mustBeStopped, mustBeWhole, opened, type Place, schemaOf } from "./places.ts";
-import { importFrom, pollUntil, type Source, stillActive, type TransferOptions } from "./run_transfer.ts";
+import {
+  importFrom,
+  pollUntil,
+  type Source,
+  stillActive,
+  type TransferOptions,
+  type Transferred,
+} from "./run_transfer.ts";
 import { serviceClient } from "./service_client.ts";
 import { carrySecrets, secretChecksFor } from "./store_secrets.ts";
 import { TransferClient } from "./transfer_client.ts";
@@ -73,14 +79,14 @@ export const copyOpened = (
   to: string,
   options: TransferOptions,
   salvage: Salvage | null = null,
-): Promise<Copied & { secrets: boolean }> =>
+): Promise<Transferred & { secrets: boolean }> =>
   openSource(host, from, salvage, async (source) => {
     await mustBeStopped(source);
     await mustBeWhole(source);
     return await opened(host, to, async (target) => {
       await mustBeStopped(target);
       await mustBeNew(target);
-      const secrets = await carrySecrets(source, target, host.storage);
+      const secrets = await carrySecrets(source, target, host);
       const held = await (await stoppedSource(source, NO_SECRETS, true)).hold();
       // A new name makes an interrupted copy start over: a service may have run on the source meanwhile.
       const request = {

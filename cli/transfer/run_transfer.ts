@@ -43,6 +43,11 @@ export interface HeldSource {
   release(): Promise<unknown>;
 }
 
+export interface Transferred extends Copied {
+  /** Whether the copy starts held. */
+  held: boolean;
+}
+
 export interface TransferOptions {
   replace: boolean;
   /** The source stays the live store, and the copy starts held. */
@@ -56,7 +61,7 @@ export async function runTransfer(
   source: Source,
   target: TransferClient,
   options: TransferOptions,
-): Promise<Copied> {
+): Promise<Transferred> {
   const { schema, secrets, transfer_id: freeze } = source.status, found = await target.status();
   if (found.state === "running" && found.last_import?.source === freeze) {
     options.notice("This copy had finished before.");
@@ -82,7 +87,7 @@ export async function importFrom(
   target: TransferClient,
   request: ImportRequest,
   options: TransferOptions,
-): Promise<Copied> {
+): Promise<Transferred> {
   const schema = options.isBackup ? withHold(source.schema, { reason: "backup" }) : source.schema;
   const prepared = await prepare(target, { ...request, schema }), id = prepared.transfer_id!;
   const { phase, cursor, rows } = prepared.import!, isResumed = phase === "written" || cursor !== null;
@@ -164,7 +169,8 @@ export const stillActive = ({ shown }: TransferClient): Refused =>
     "Stop that instance.",
   );
 
-const copiedOf = ({ last_import }: TransferStatus): Copied => ({
+const copiedOf = ({ last_import, schema }: TransferStatus): Transferred => ({
   rows: last_import!.rows,
   bytes: last_import!.bytes,
+  held: schema.hold !== undefined,
 });

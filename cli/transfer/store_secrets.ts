@@ -4,10 +4,11 @@ import { type SecretChecks, secretChecksOf } from "../../actors/accounts/secrets
 import { realRandom } from "../../lib/runtime/ports.ts";
 import { type Secret, VARIABLES } from "../../lib/settings/config_vars.ts";
 import { keepBeside, keptSecrets } from "../../lib/settings/local_secrets.ts";
-import { storeKeys } from "../../lib/store/rows/store.ts";
-import type { Storage } from "../../lib/store/storage.ts";
+import { isTrial } from "../../lib/store/live/recognise.ts";
+import { schemaOfRows, storeKeys } from "../../lib/store/rows/store.ts";
+import type { ProcessHost } from "../../service/host.ts";
 import { type Line, Refused } from "../command.ts";
-import type { Place } from "./places.ts";
+import { type Place, schemaOf } from "./places.ts";
 
 const NEEDED = ["PM_MASTER_KEY", "PM_KEY_PEPPER", "PM_HASH_KEY"] as const;
 
@@ -49,9 +50,10 @@ export async function secretChecksFor(
   return secretChecksOf(secrets);
 }
 
-/** Gives the target the source's development secrets. @returns whether it has any. @throws Refused */
-export async function carrySecrets(from: Place, to: Place, storage: Storage): Promise<boolean> {
-  const secrets = await keptSecrets(from.store, from.kv, storage), key = storeKeys.localSecrets();
+/** Gives the target a trial's generated secrets. @returns whether it has any. @throws Refused */
+export async function carrySecrets(from: Place, to: Place, { storage, env }: ProcessHost): Promise<boolean> {
+  const recorded = schemaOfRows((await schemaOf(from.kv))!).environment, key = storeKeys.localSecrets();
+  const secrets = isTrial(recorded, env()) ? await keptSecrets(from.store, from.kv, storage) : null;
   if (!to.can.file) {
     await (secrets === null ? to.kv.atomic().delete(key) : to.kv.atomic().set(key, secrets)).commit();
   } else if (secrets !== null && !await keepBeside(to.store, secrets, realRandom, storage)) {

@@ -18,6 +18,11 @@ const TRIALS = ["local", "test"], UNNAMED = [...TRIALS, "production"];
 export const environmentOf = ({ env, envName }: { env: string; envName?: string | undefined }): string =>
   (envName ?? env).toLowerCase();
 
+/** Whether a copy of the store may get its generated secrets. A name that the caller does not have may be production's. */
+export const isTrial = (recorded: string | undefined, env: Readonly<Record<string, string>>): boolean =>
+  ![env.PM_ENV, recorded].includes("production") &&
+  [undefined, ...TRIALS, env.PM_ENV_NAME?.toLowerCase()].includes(recorded);
+
 export function holdOf({ hold, environment: recorded }: StoreSchema, environment: string): Hold | null {
   if (hold !== undefined) return hold;
   const isOwn = recorded === undefined || recorded === environment ||

@@ -218,4 +218,9 @@ export const BREAKS: readonly Break[] = [
     ),
     behaviour(/: config diff webhooks\.yaml/, /^result\.exit: 3 became 4$|^stdout gained "apply asks first/),
   ),
+  ...after(
+    "0.15.0",
+    { gain: "A copy cannot send to customers.", upgradeStep: "to your restores, staging copies and moves" },
+    behaviour(/^store: (restore|store copy) /, /^(stdout|stderr\.warnings) (lost|gained) /),
+  ),
 ];
