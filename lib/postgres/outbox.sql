@@ -134,9 +134,9 @@ begin
   exception when insufficient_privilege or feature_not_supported then
     cluster := 0;
   end;
-  return to_hex(hashtextextended(concat_ws(' ', cluster, 'pylota.outbox'::text::regclass::oid,
-      (select oid from pg_database where datname = current_database())) collate "C", 0))
-    || '.' || to_hex((extract(epoch from pg_postmaster_start_time()) * 1000000)::bigint);
+  -- The sequence's folder has the database's id. A query for that would slow down each session's first event.
+  return concat(to_hex(hashtextextended(concat(cluster, rtrim(pg_relation_filepath(to_regclass('pylota.places')), '0123456789'),
+    to_regclass('pylota.outbox')::oid) collate "C", 0)), '.', encode(timestamptz_send(pg_postmaster_start_time()), 'hex'));
 end $$;
 grant execute on function pylota.stamp() to public;
 
