@@ -39,6 +39,8 @@ Deno.test(
     for (const path of ["/v1/tenants/leaving", `/v1/events/${erased!.id}/payload`]) {
       assert.ok((await api.call("DELETE", path, { key })).status < 300, path);
     }
+    // As if the log of withdrawals had expired.
+    await api.kv.delete(["outbox_withdrawals"]);
     // Without any receipt, everything that is retained counts as lost.
     for await (const row of api.kv.list({ prefix: ["outbox_receipts"] })) await api.kv.delete(row.key);
     assert.deepEqual(await relayAll(w, app), [2]);
