@@ -1,6 +1,5 @@
 /** Every kind of copy of an outbox's database, against every kind of service. */
 import assert from "node:assert/strict";
-import { dirname } from "node:path";
 import type { Relayer } from "../../../../actors/outbox/relay/claim/origin.ts";
 import { Queue } from "../../../../actors/outbox/relay/queue.ts";
 import { RetainedAges } from "../../../../actors/outbox/relay/retained/ages.ts";
@@ -11,7 +10,7 @@ import { pgFaultOf } from "../../../../lib/postgres/faults.ts";
 import { postgresPorts } from "../../../support/postgres_ports.ts";
 import { json, pmail } from "../../../cli/support.ts";
 import { inFolder } from "../../../support/folder.ts";
-import { ids, PgServer, PSQL } from "../../../support/postgres.ts";
+import type { PgServer } from "../../../support/postgres.ts";
 import { psql } from "../../../support/psql.ts";
 import { eventually, runProgram } from "../../../support/within.ts";
 import { drained, emit, numbersOf, outbox, postgres, type World } from "./outbox_world.ts";
