@@ -7,7 +7,9 @@ import { fileName, readText } from "../files/read_file.ts";
 
 const EXPORT = "Export it with: pylota-webhooks audit list --format jsonl";
 
-const exported = laterChange.omit({ current: true }).extend({ at: z.iso.datetime().transform(Date.parse) });
+const exported = laterChange.omit({ current: true }).extend({
+  at: z.iso.datetime({ offset: true }).transform(Date.parse),
+});
 
 /** Exports may overlap, so each entry counts once. @throws Refused */
 export async function readAuditFiles(paths: readonly string[]): Promise<LaterChange[]> {

@@ -26,7 +26,9 @@ export function heldPage(hold: Hold, look: Look | undefined): View {
         text="pylota-webhooks store promote --staging"
         wrap
       />
-      <a href="/docs/operate/restore">Read the guide to restores</a>
+      <p>
+        The <a href="/docs/operate/restore">guide to restores</a> has all steps.
+      </p>
     </div>,
     { status: 423 },
   );
