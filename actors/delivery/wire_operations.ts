@@ -7,11 +7,12 @@ import type { TenantRow } from "../../lib/store/rows/tenants.ts";
 import { CatchUps } from "./catch_up/catch_ups.ts";
 import { deliveriesOff } from "./deliveries_off.ts";
 import { DelayMonitor } from "./delays/monitor.ts";
+import { invalidState } from "../../lib/errors.ts";
 import { Erasures } from "./erasure/erasures.ts";
 import { History } from "./history/history.ts";
 import type { Receiver } from "./matching/matcher.ts";
 import { BacklogReader } from "./stats/backlog_reader.ts";
-import { cancel, previewCancel } from "./cancel/cancel.ts";
+import { cancel, cancelAllUncounted, previewCancel } from "./cancel/cancel.ts";
 import { CancellationCleaner } from "./cancel/cleaner.ts";
 import type { CancelChoice } from "./model/cancellations.ts";
 import { challengeEndpoint } from "./trials/challenge.ts";
@@ -41,6 +42,19 @@ export type Operations = ReturnType<typeof wireOperations>;
 /** Whatever a person asks to be sent is refused here while deliveries are off, because it would only wait. */
 function demandDeliveriesOf({ deliveries }: Pipeline, action: string): void {
   if (!deliveries) throw deliveriesOff(action);
+}
+
+/** A test also goes to a disabled endpoint. In a staging copy, that one has a customer's URL. */
+async function demandOwnEndpoint(d: Pipeline, endpoint: EndpointId, action: string): Promise<void> {
+  demandDeliveriesOf(d, action);
+  const since = d.liveState?.stagingSince;
+  if (since === undefined) return;
+  const row = (await d.directory.endpoint(endpoint))?.row;
+  if (row === undefined || row.enabled || row.created_at > since) return;
+  throw invalidState(
+    `Cannot ${action}: this is a staging copy, and the endpoint came with it.`,
+    "Give the endpoint a URL of your own and enable it, or create a new one.",
+  );
 }
 
 export function wireOperations(d: Pipeline) {
@@ -144,14 +158,14 @@ function deliveriesOf(d: Pipeline, { catchUps, tender, delays, cancellations }: 
   return {
     /** Sends one test now, with the example if there is one, and returns the attempt. */
     async test(endpoint: EndpointId, extra?: Write[], example?: Example) {
-      demandDeliveriesOf(d, "send a test");
+      await demandOwnEndpoint(d, endpoint, "send a test");
       const tested = await testDelivery(endpoint, d, extra, example);
       if (tested.row.status === "succeeded") await catchUps.tested(endpoint, example?.type);
       return tested;
     },
     /** Sends a challenge of endpoint verification. Stores nothing. */
     async challenge(endpoint: EndpointId) {
-      demandDeliveriesOf(d, "verify the endpoint");
+      await demandOwnEndpoint(d, endpoint, "verify the endpoint");
       return await challengeEndpoint(endpoint, d);
     },
     /** Counts which of its scope's last events such an endpoint would receive. */
@@ -171,6 +185,7 @@ function deliveriesOf(d: Pipeline, { catchUps, tender, delays, cancellations }: 
     /** Ends an endpoint's pending deliveries, each with a dead row. */
     cancel: (endpoint: EndpointId, choice: CancelChoice, extra?: Write[]) =>
       curing(endpoint, cancel(endpoint, choice, d, extra)).finally(() => cancellations.hasWork = true),
+    cancelAllUncounted: (endpoint: EndpointId) => cancelAllUncounted(endpoint, d),
     /** What `cancel` would end now. Changes nothing. */
     previewCancel: (endpoint: EndpointId, choice: CancelChoice, limit?: number) =>
       previewCancel(endpoint, choice, d, limit),

@@ -38,7 +38,7 @@ export const STAGING: readonly Family[] = [
   }),
   family(endpointKeys.endpoints(), async (d, { value: { id, deleted_at } }) => {
     if (deleted_at !== null) return;
-    await endResends(d, id, "cancel").then(() => d.deliveries.cancel(id, {})).catch(unlessGone);
+    await endResends(d, id, "cancel").then(() => d.deliveries.cancelAllUncounted(id)).catch(unlessGone);
   }),
   removed(alertKeys.notices()),
   removed(alertKeys.queues()),

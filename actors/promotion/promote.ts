@@ -10,7 +10,8 @@ import { change } from "../../lib/store/commit/change.ts";
 import type { JobRange } from "../../lib/store/jobs/pending_jobs.ts";
 import { getAll, setRow, type Write } from "../../lib/store/kv.ts";
 import { causeOfHold, promoted } from "../../lib/store/live/hold.ts";
-import { lastActivityOf } from "../../lib/store/live/last_activity.ts";
+import { lastActivityOf, lastEntryOf } from "../../lib/store/live/last_activity.ts";
+import { isOwnEnvironment } from "../../lib/store/live/recognise.ts";
 import { controlKeys } from "../../lib/store/rows/control.ts";
 import { erasureKeys } from "../../lib/store/rows/erasures.ts";
 import { storeKeys } from "../../lib/store/rows/store.ts";
@@ -22,21 +23,38 @@ import { auditWrites } from "../audit/write.ts";
 import { countBacklog } from "../delivery/stats/backlog.ts";
 import { rowsOfAll } from "../delivery/stats/backlog_rows.ts";
 import { runDueRequests } from "../mail/erasure/requests.ts";
+import { addWithdrawal } from "../outbox/relay/withdrawals.ts";
 import { SESSIONS, STAGING } from "./cut_off.ts";
 import type { PromotionDeps } from "./deps.ts";
-import type { FinishRequest, LaterChange, Outcome, Standing, Waiting, WalkCursor } from "./protocol.ts";
+import type {
+  FinishRequest,
+  LaterChange,
+  Outcome,
+  Standing,
+  Waiting,
+  WalkCursor,
+  Withdrawals,
+} from "./protocol.ts";
 import { repeatChange } from "./repeat.ts";
 import { walk } from "./walk.ts";
 
 export async function standingOf(d: PromotionDeps): Promise<Standing> {
   const hold = d.hold(), recorded = hold !== null && "as_of" in hold ? hold.as_of : undefined;
+  const as_of = recorded ?? await lastActivityOf(d.kv);
   const delivering = (await liveHeartbeats(d.kv, d.now)).flatMap(({ value }) =>
     value.deliveries_off ? [] : value.at
   );
   if (d.isDelivering) delivering.push(d.now());
+  const { environment, repeated_until = 0 } = (await d.kv.get(storeKeys.schema())).value!;
   return {
     hold: hold && { reason: hold.reason, cause: causeOfHold(hold) },
-    as_of: recorded ?? await lastActivityOf(d.kv),
+    as_of,
+    last_entry_at: await lastEntryOf(d.kv, as_of),
+    repeated_until,
+    environment: {
+      recorded: isOwnEnvironment(environment, d.environment) ? null : environment!,
+      present: d.environment,
+    },
     now: d.now(),
     delivering_at: delivering.length === 0 ? null : Math.max(...delivering),
     key_mode: d.mode,
@@ -80,13 +98,22 @@ export async function repeatChanges(d: PromotionDeps, changes: readonly LaterCha
   return outcomes;
 }
 
+export async function withdrawCopies(d: PromotionDeps, { tenants, events }: Withdrawals): Promise<void> {
+  requireStill(d);
+  for (const tenant of tenants) await addWithdrawal(d, { tenant });
+  if (events.length > 0) await addWithdrawal(d, { digests: events });
+}
+
 export function cutOff(d: PromotionDeps, isStaging: boolean, cursor: WalkCursor): Promise<WalkCursor | null> {
   requireStill(d);
   return walk(d, isStaging ? STAGING : SESSIONS, cursor);
 }
 
 /** @throws ApiError 503 while a deletion or an erasure has yet to reach all its events */
-export async function finishPromotion(d: PromotionDeps, { staging_key }: FinishRequest): Promise<void> {
+export async function finishPromotion(
+  d: PromotionDeps,
+  { staging_key, repeated_until }: FinishRequest,
+): Promise<void> {
   if (d.isDelivering) return; // The response was lost.
   await finishRemovals(d);
   const writes: Write[] = [];
@@ -102,6 +129,8 @@ export async function finishPromotion(d: PromotionDeps, { staging_key }: FinishR
     const { key, value, versionstamp } = await d.kv.get(storeKeys.schema());
     if (value!.transfer !== undefined) throw inTransfer();
     const row = { ...promoted(value!, d.now()), environment: d.environment };
+    if (repeated_until !== undefined) row.repeated_until = repeated_until;
+    if (staging_key !== undefined) row.staging_since = d.now();
     const audit = auditWrites(d, { action, by: null, tenant: null, partner: null, subject: "platform" });
     return {
       unit: { checks: [{ key, versionstamp }], writes: [setRow(key, row), ...writes, ...audit] },

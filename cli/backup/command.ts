@@ -6,7 +6,7 @@ import { mkdir, readFile, rm, writeFile } from "node:fs/promises";
 import { dirname } from "node:path";
 import { secretsPath } from "../../lib/settings/local_secrets.ts";
 import { exists, FOLDER_MODE, hasCode, PRIVATE_MODE } from "../../runtimes/shared/files.ts";
-import { HOLD_EFFECT, HOLD_FIX } from "../../lib/store/live/hold.ts";
+import { fixOfHold, HOLD_EFFECT } from "../../lib/store/live/hold.ts";
 import { isTrial } from "../../lib/store/live/recognise.ts";
 import type { StoredHold } from "../../lib/store/rows/store.ts";
 import { VERSIONS } from "../../migrations/versions.ts";
@@ -81,7 +81,7 @@ export const backupCommands: Command[] = [
           (copied.schema_version > VERSIONS.length
             ? "It is of a newer release: start that one on it.\n"
             : "") +
-          `The store is held. ${HOLD_EFFECT}\n${HOLD_FIX}`,
+          `The store is held. ${HOLD_EFFECT}\n${fixOfHold({ reason: "backup" })}`,
       );
     },
   },

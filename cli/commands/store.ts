@@ -6,7 +6,7 @@
 import { SECOND_MS } from "../../lib/limits.ts";
 import { realClock } from "../../lib/runtime/ports.ts";
 import { driverIn } from "../../lib/store/open_store.ts";
-import { HOLD_FIX } from "../../lib/store/live/hold.ts";
+import { fixOfHold } from "../../lib/store/live/hold.ts";
 import { byteSize } from "../../lib/text/text.ts";
 import { compactStore } from "../backup/compact_store.ts";
 import { type Command, CommandLineError, type Line, Refused } from "../command.ts";
@@ -220,7 +220,7 @@ function nextSteps(
     : secrets
     ? "Its secrets went with it.\n"
     : "Its secrets are those of the service's environment.\n";
-  if (held) return `${ofSecrets}The copy is held. ${HOLD_FIX}`;
+  if (held) return `${ofSecrets}The copy is held. ${fixOfHold({ reason: "backup" })}`;
   const target = to instanceof URL
     ? "The service runs on it now, with the old one's API keys."
     : "Name it in PM_STORE and start the service.";

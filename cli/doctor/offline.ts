@@ -17,7 +17,7 @@ import {
   schemaOf,
   storeOpens,
 } from "../../actors/doctor/store.ts";
-import { causeOfHold, HOLD_FIX } from "../../lib/store/live/hold.ts";
+import { causeOfHold, fixOfHold } from "../../lib/store/live/hold.ts";
 import { environmentOf, holdOf } from "../../lib/store/live/recognise.ts";
 import { outboxesIn } from "../../actors/outbox/relay/outboxes.ts";
 import { tunnelledSockets } from "../../lib/http/proxy/sockets.ts";
@@ -98,7 +98,7 @@ export async function examineOffline(host: ProcessHost, skip: ReadonlySet<string
     findings.push(storeOpens(can.file ? parsed.store : name, instances), await checkWrites(kv));
     const hold = holdOf(await schemaOf(kv), environmentOf(parsed));
     if (hold !== null) {
-      findings.push(failed("hold", `the store is held, because ${causeOfHold(hold)}`, HOLD_FIX));
+      findings.push(failed("hold", `the store is held, because ${causeOfHold(hold)}`, fixOfHold(hold)));
     }
     findings.push(await checkSchema(kv, VERSIONS.length), ...await checkClock(kv, host.now, opened));
     findings.push(

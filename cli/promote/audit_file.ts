@@ -5,7 +5,8 @@ import { incompleteIn } from "../../routes/api/export/formats.ts";
 import { Refused } from "../command.ts";
 import { fileName, readText } from "../files/read_file.ts";
 
-const EXPORT = "Export it with: pylota-webhooks audit list --format jsonl";
+const FIX =
+  "Delete that line if it is torn. The file must come from: pylota-webhooks audit list --format jsonl";
 
 const exported = laterChange.omit({ current: true }).extend({
   at: z.iso.datetime({ offset: true }).transform(Date.parse),
@@ -39,6 +40,6 @@ function notAnEntry(path: string, number: number, line: string): Refused {
   return new Refused(
     "invalid_file",
     `Cannot use ${fileName(path)}: line ${number} ${why}.`,
-    `${EXPORT}. Nothing was changed.`,
+    `${FIX}. Nothing was changed.`,
   );
 }

@@ -5,6 +5,7 @@ import {
   type FinishRequest,
   type LaterChange,
   MAX_CHANGES_PER_REQUEST,
+  MAX_WITHDRAWALS_PER_REQUEST,
   type Outcome,
   outcomes,
   type Standing,
@@ -13,6 +14,7 @@ import {
   waiting,
   type WalkCursor,
   walkProgress,
+  type Withdrawals,
 } from "../../actors/promotion/protocol.ts";
 import type { Listening } from "../../lib/listen/listen.ts";
 import { type ParsedConfig, Secret } from "../../lib/settings/config.ts";
@@ -20,6 +22,7 @@ import type { ProcessHost } from "../../service/host.ts";
 import { openStore } from "../open_store.ts";
 import { retryingTransport } from "../transfer/service_client.ts";
 import type { Transport } from "../transfer/transfer_client.ts";
+import type { HashOfOwner } from "./outbox_copies.ts";
 
 export class PromotionClient {
   constructor(readonly transport: Transport) {}
@@ -45,6 +48,16 @@ export class PromotionClient {
     }
   }
 
+  async withdraw({ tenants, events }: Withdrawals): Promise<void> {
+    for (let i = 0; i < Math.max(tenants.length, events.length); i += MAX_WITHDRAWALS_PER_REQUEST) {
+      const end = i + MAX_WITHDRAWALS_PER_REQUEST;
+      await this.transport("/promotion/withdraw", {
+        tenants: tenants.slice(i, end),
+        events: events.slice(i, end),
+      });
+    }
+  }
+
   async cutOff(staging: boolean): Promise<void> {
     for (let cursor: WalkCursor | null = { step: 0, after: null }; cursor !== null;) {
       ({ next: cursor } = await this.#call("cut-off", { staging, cursor }, walkProgress));
@@ -66,7 +79,7 @@ const NO_SERVER: Listening = { port: 0, close: () => Promise.resolve(), end() {}
 export async function withLocalService<T>(
   host: ProcessHost,
   parsed: ParsedConfig,
-  work: (client: PromotionClient) => Promise<T>,
+  work: (client: PromotionClient, hashOfOwner: HashOfOwner) => Promise<T>,
 ): Promise<T> {
   (await openStore(host, parsed.store, { mustExist: true })).kv.close();
   const { createService } = await import("../../service/create_service.ts");
@@ -80,6 +93,7 @@ export async function withLocalService<T>(
   try {
     return await work(
       new PromotionClient(retryingTransport({ base: "http://localhost", key, send: service.fetch })),
+      (tenant, owner) => service.services.erasures.hashOfOwner(tenant, owner),
     );
   } finally {
     await service.stop();

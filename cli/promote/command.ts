@@ -11,11 +11,13 @@ import { confirm } from "../confirm.ts";
 import { storeArgument } from "../store_argument.ts";
 import { announceStore } from "../store_target.ts";
 import { refuseStoreConflict } from "../target_conflict.ts";
-import { holdStore, mustBeStopped, opened, type Place, shownStore } from "../transfer/places.ts";
+import { holdStore, mustBeStopped, mustExist, opened, type Place, shownStore } from "../transfer/places.ts";
 import { serviceClient, serviceUrlIn } from "../transfer/service_client.ts";
 import { readAuditFiles } from "./audit_file.ts";
 import { PromotionClient, withLocalService } from "./client.ts";
+import { doubtsOfGoingLive, doubtsOfStaging } from "./doubts.ts";
 import { type Found, laterInExport, laterInStore } from "./later_changes.ts";
+import { type HashOfOwner, withdrawalsOfEntries, withdrawalsOfStore } from "./outbox_copies.ts";
 import { outboxGaps } from "./outbox_gaps.ts";
 import { changeLines, gapLine, iso, type Repeated, standingLines, waitingLine } from "./report.ts";
 
@@ -25,6 +27,12 @@ const POLL_MS = SECOND_MS / 4;
 interface Sources {
   old: Place | null;
   exported: LaterChange[] | null;
+}
+
+interface Target {
+  client: PromotionClient;
+  /** Those of `PM_OUTBOX`. Null: the command does not have the service's settings. */
+  outboxes: { urls: readonly string[]; hashOfOwner: HashOfOwner } | null;
 }
 
 export const promoteCommand: Command = {
@@ -57,29 +65,26 @@ export const promoteCommand: Command = {
       );
     }
     const exported = files.length === 0 ? null : await readAuditFiles(files);
-    const withOld = (work: (old: Place | null) => Promise<void>): Promise<void> =>
-      from === undefined
-        ? work(null)
-        : opened(line.host, storeArgument(line, "--from", from), work, { mustExist: true });
-    await withOld((old) =>
-      withTarget(line, old, (client, outboxes) => promote(line, client, { old, exported }, outboxes))
-    );
+    const withOld = async (work: (old: Place | null) => Promise<void>): Promise<void> => {
+      if (from === undefined) return await work(null);
+      const store = storeArgument(line, "--from", from);
+      await mustExist(line.host.storage, store, "read");
+      await opened(line.host, store, work, { mustExist: true });
+    };
+    await withOld((old) => withTarget(line, old, (target) => promote(line, target, { old, exported })));
   },
 };
 
-/** @param work gets the URLs of `PM_OUTBOX`, if the command has the service's settings */
 async function withTarget(
   line: Line,
   old: Place | null,
-  work: (client: PromotionClient, outboxes: readonly string[]) => Promise<void>,
+  work: (target: Target) => Promise<void>,
 ): Promise<void> {
   const given = line.text("store"), url = given === undefined ? null : serviceUrlIn("--store", given);
   if (url !== null) {
     await announceStore(line, url);
-    return await work(
-      new PromotionClient(serviceClient(url, line.env, (text) => line.notice(text)).transport),
-      [],
-    );
+    const { transport } = serviceClient(url, line.env, (text) => line.notice(text));
+    return await work({ client: new PromotionClient(transport), outboxes: null });
   }
   if (given === undefined) refuseStoreConflict(line);
   const named: Record<string, string> = given === undefined
@@ -90,42 +95,45 @@ async function withTarget(
     throw new CommandLineError("--from must be the old store, and PM_STORE or --store the restored one");
   }
   await announceStore(line, parsed.store);
-  await withLocalService(line.host, parsed, (client) => work(client, parsed.outboxes));
+  await withLocalService(
+    line.host,
+    parsed,
+    (client, hashOfOwner) => work({ client, outboxes: { urls: parsed.outboxes, hashOfOwner } }),
+  );
 }
 
-async function promote(
-  line: Line,
-  client: PromotionClient,
-  sources: Sources,
-  outboxes: readonly string[],
-): Promise<void> {
-  const isStaging = line.has("staging"), { old } = sources;
-  const standing = await stillStanding(line, client), about = standingLines(standing);
+async function promote(line: Line, target: Target, sources: Sources): Promise<void> {
+  const isStaging = line.has("staging"), { client } = target, { old } = sources;
+  const standing = await stillStanding(line, client), source = await laterChanges(client, sources);
+  const about = standingLines(standing, source);
+  const doubts = isStaging ? doubtsOfStaging(standing) : doubtsOfGoingLive(standing, source);
   if (old !== null && !isStaging) await mustBeStopped(old, "promote");
-  const { changes: later, overlaps } = await laterChanges(client, sources);
-  if (isStaging && standing.hold === null) {
+  if (doubts.length > 0) {
     await confirm(
       line,
-      `${about.join(" ")} It may be the live one, and --staging disables all its endpoints and keys.`,
+      [...about, ...isStaging ? [] : [waitingLine(await client.waiting())], ...doubts].join(" "),
     );
-  } else if (!isStaging && !overlaps) {
-    const why = sources.exported === null
-      ? "Without --from or --audit, nothing that was revoked, deleted, erased, cancelled or rotated since is repeated."
-      : "The store has no entry of the audit log, so the export may not reach back to its backup.";
-    await confirm(line, [...about, waitingLine(await client.waiting()), why].join(" "));
   }
 
-  const changes: Repeated[] = [];
+  const later = source?.changes.filter(({ at }) => at > standing.repeated_until) ?? [],
+    changes: Repeated[] = [];
+  if (!isStaging) await withdrawCopies(line, target, old, later, standing);
   for await (const { at, action, subject, result, note } of client.repeat(netChanges(later))) {
-    changes.push({ at, action, subject, result, note });
+    // The notes say how to reach a customer again.
+    if (!isStaging || result === "repeated" || result === "failed") {
+      changes.push({ at, action, subject, result, note });
+    }
   }
   if (!isStaging && !line.has("yes")) refuseFailures(changes);
   await client.cutOff(isStaging);
-  if (old !== null && !isStaging) await holdStore(old, "replaced", (text) => line.notice(text));
+  if (old !== null && !isStaging && source!.hold === undefined) {
+    await holdStore(old, "replaced", (text) => line.notice(text));
+  }
   const key = isStaging ? mintKey(standing.key_mode, line.host.random).text : undefined;
   const waiting = isStaging ? null : await client.waiting();
-  const gaps = isStaging ? [] : await outboxGaps(line, outboxes, standing);
-  await client.finish({ staging_key: key });
+  const gaps = isStaging ? [] : await outboxGaps(line, target.outboxes?.urls ?? [], standing);
+  const repeated_until = later.reduce((newest, { at }) => Math.max(newest, at), standing.repeated_until);
+  await client.finish({ staging_key: key, repeated_until });
 
   const ending = waiting === null
     ? [
@@ -147,6 +155,29 @@ async function promote(
   );
 }
 
+async function withdrawCopies(
+  line: Line,
+  { client, outboxes }: Target,
+  old: Place | null,
+  entries: readonly LaterChange[],
+  { as_of }: Standing,
+): Promise<void> {
+  if (old !== null) return await client.withdraw(await withdrawalsOfStore(old.kv));
+  if (outboxes === null || entries.length === 0) return;
+  for (const url of outboxes.urls) {
+    const found = await withdrawalsOfEntries(line, url, { ...outboxes, entries, since: as_of ?? 0 }).catch(
+      (error) => {
+        if (!(error instanceof Refused)) throw error;
+        return confirm(
+          line,
+          `${error.message} That outbox may send events again that were erased or cancelled.`,
+        );
+      },
+    );
+    if (found) await client.withdraw(found);
+  }
+}
+
 /** A copy has the heartbeats of the live store's instances. They are waited out. @throws Refused if one is renewed */
 async function stillStanding(line: Line, client: PromotionClient): Promise<Standing> {
   const first = await client.standing();
@@ -164,8 +195,8 @@ async function stillStanding(line: Line, client: PromotionClient): Promise<Stand
 }
 
 /** @throws Refused for an old store of which the held one is no copy */
-async function laterChanges(client: PromotionClient, { old, exported }: Sources): Promise<Found> {
-  if (old === null) return await laterInExport(client, exported ?? []);
+async function laterChanges(client: PromotionClient, { old, exported }: Sources): Promise<Found | null> {
+  if (old === null) return exported && await laterInExport(client, exported);
   const found = await laterInStore(client, old.kv);
   if (found.overlaps) return found;
   throw new Refused(

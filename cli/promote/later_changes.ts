@@ -6,15 +6,17 @@ import { currentIn } from "../../actors/promotion/rotations.ts";
 import { MINUTE_MS } from "../../lib/limits.ts";
 import { type Kv, type KvEntry, type KvListSelector, restOf } from "../../lib/store/kv.ts";
 import { type AuditRow, controlKeys } from "../../lib/store/rows/control.ts";
+import { schemaOfRows, storeKeys } from "../../lib/store/rows/store.ts";
+import { lastEntryOf } from "../../lib/store/live/last_activity.ts";
+import { Refused } from "../command.ts";
 import type { PromotionClient } from "./client.ts";
+import type { Source } from "./doubts.ts";
 
 /** Entries are not committed in the order of their times. So the search goes on this far past one that both stores have. */
 const OVERLAP_MS = 10 * MINUTE_MS;
 
-export interface Found {
+export interface Found extends Source {
   changes: LaterChange[];
-  /** Whether the store has one of the entries. Only then do they certainly reach back to its backup. */
-  overlaps: boolean;
 }
 
 export async function laterInExport(
@@ -26,7 +28,9 @@ export async function laterInExport(
     const page = entries.slice(i, i + MAX_IDS_PER_REQUEST), known = await client.known(page);
     changes.push(...page.filter(({ id }) => !known.has(id)));
   }
-  return { changes, overlaps: changes.length < entries.length };
+  refuseStagingCopy(changes);
+  const newestAt = entries.reduce((newest, { at }) => Math.max(newest, at), 0) || null;
+  return { option: "--audit", changes, overlaps: changes.length < entries.length, newestAt };
 }
 
 export async function laterInStore(client: PromotionClient, old: Kv): Promise<Found> {
@@ -39,6 +43,7 @@ export async function laterInStore(client: PromotionClient, old: Kv): Promise<Fo
     );
     const rows = page.map(({ value }) => value), known = await client.known(rows);
     sharedAt ??= rows.find(({ id }) => known.has(id))?.at;
+    refuseStagingCopy(rows.filter(({ id }) => !known.has(id)));
     const later = rows.filter((row) => !known.has(row.id) && hasEffect(row)),
       details = await readDetails(old, later);
     for (const [i, { id, at, action, tenant_id, subject }] of later.entries()) {
@@ -46,7 +51,25 @@ export async function laterInStore(client: PromotionClient, old: Kv): Promise<Fo
       changes.push({ ...entry, current: await currentIn(old, entry) });
     }
     const isPast = sharedAt !== undefined && rows.at(-1)!.at < sharedAt - OVERLAP_MS;
-    if (page.length < MAX_IDS_PER_REQUEST || isPast) return { changes, overlaps: sharedAt !== undefined };
+    if (page.length < MAX_IDS_PER_REQUEST || isPast) break;
     rest = restOf(rest, page.at(-1)!.key, true);
   }
+  const { hold } = schemaOfRows((await old.get(storeKeys.schema())).value!);
+  return {
+    option: "--from",
+    changes,
+    overlaps: sharedAt !== undefined,
+    newestAt: await lastEntryOf(old),
+    hold,
+  };
+}
+
+/** Its changes would disable every endpoint and key. */
+function refuseStagingCopy(later: readonly { action: string }[]): void {
+  if (!later.some(({ action }) => action === "store.promoted_to_staging")) return;
+  throw new Refused(
+    "other_store",
+    "Cannot repeat these changes: they are those of a staging copy.",
+    "Name the store that was live, or its audit log. Nothing was changed.",
+  );
 }

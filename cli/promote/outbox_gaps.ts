@@ -1,6 +1,7 @@
 /** Finds, for each outbox, the span of emitted events that a restored store has lost and no relay can send again. */
 import { MAX_RETAINED_MS } from "../../lib/postgres/outbox_retention.ts";
 import type { Standing } from "../../actors/promotion/protocol.ts";
+import { MINUTE_MS } from "../../lib/limits.ts";
 import { shownAddress } from "../../lib/postgres/address.ts";
 import { type Line, Refused } from "../command.ts";
 import { withPostgres } from "../postgres.ts";
@@ -23,7 +24,7 @@ export async function outboxGaps(
   urls: readonly string[],
   { as_of: from, now, outboxes }: Standing,
 ): Promise<OutboxGap[]> {
-  if (from === null) return [];
+  if (from === null || now - from < MINUTE_MS) return []; // No setting keeps copies for less.
   const gaps = new Map(outboxes.map((outbox) => [outbox, { outbox, from, until: now, exact: false }]));
   for (const url of urls) {
     const outbox = shownAddress(url);

@@ -2,6 +2,7 @@
 import type { LaterChange, Outcome, Standing, Waiting } from "../../actors/promotion/protocol.ts";
 import { SECOND_MS } from "../../lib/limits.ts";
 import { describeSpan } from "../../lib/retries/schedule_text.ts";
+import type { Source } from "./doubts.ts";
 import type { OutboxGap } from "./outbox_gaps.ts";
 
 export type Repeated = Pick<LaterChange, "at" | "action" | "subject"> & Outcome;
@@ -22,7 +23,7 @@ export const iso = (ms: number): string => new Date(ms).toISOString();
 const counted = (count: number, one: string, many = `${one}s`): string =>
   `${count} ${count === 1 ? one : many}`;
 
-export function standingLines({ hold, as_of, now }: Standing): string[] {
+export function standingLines({ hold, as_of, now }: Standing, source: Source | null): string[] {
   return [
     hold === null ? "The store is not held." : `The store is held, because ${hold.cause}.`,
     as_of === null
@@ -30,6 +31,9 @@ export function standingLines({ hold, as_of, now }: Standing): string[] {
       : `It has the data up to ${iso(as_of)}, which was ${
         describeSpan(Math.max(0, Math.round((now - as_of) / SECOND_MS)))
       } ago.`,
+    ...source?.newestAt
+      ? [`The newest change that ${source.option} knows of is from ${iso(source.newestAt)}.`]
+      : [],
   ];
 }
 
@@ -63,7 +67,7 @@ export const gapLine = ({ outbox, from, until, exact }: OutboxGap): string =>
   exact
     ? `The outbox ${outbox} cannot send again what it relayed from ${iso(from)} to ${
       iso(until)
-    }. Emit those events again.`
+    }. If it relayed events then, emit them again.`
     : `The outbox ${outbox} cannot send again what it relayed from ${
       iso(from)
     } up to its oldest kept copy. ` +

@@ -59,7 +59,7 @@ export async function openStoreIn(storage: Storage, path: string, ports: StorePo
       throw new OpenStoreError(
         `Cannot open the store: there is none at ${
           driver.can.file ? resolve(path) : driver.show(path)
-        }. Check PM_STORE. ` +
+        }. Check that name. ` +
           "To create a new one, run: pylota-webhooks keys create --level platform. Or start the service with PM_FIRST_KEY.",
         { cause: error },
       );

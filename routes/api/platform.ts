@@ -11,7 +11,7 @@ import { askedOnce, inTime } from "../../lib/runtime/waits.ts";
 import { NETWORK_RECHECK_WAIT_MS, type NetworkFault } from "../../lib/http/own_network.ts";
 import { TLS_FAILS_NOTE } from "../../lib/http/own_tls.ts";
 import { describeShortage } from "../../lib/store/faults/outage.ts";
-import { describeHold, HOLD_FIX } from "../../lib/store/live/hold.ts";
+import { describeHold, fixOfHold } from "../../lib/store/live/hold.ts";
 import type { DeadLetter } from "../../lib/store/rows/jobs.ts";
 import { each, page, type PageDeps } from "../server/cursor.ts";
 import { instantShown, iso, listOf, listQuery } from "../server/schemas.ts";
@@ -130,7 +130,7 @@ export function platformRoutes(config: RouteConfig): Route<Needs>[] {
         const missing = services.storeHealth?.missingConnections() ?? 0;
         if (missing > 0) faults.push(describeShortage(missing));
         const stuck = services.background.stuck(), hold = services.hold();
-        if (hold !== null) faults.unshift(`${describeHold(hold)} ${HOLD_FIX}`);
+        if (hold !== null) faults.unshift(`${describeHold(hold)} ${fixOfHold(hold)}`);
         faults.push(
           ...stuck.map((task) => `The background task ${describeStuck(task)}. Run: pylota-webhooks doctor.`),
         );

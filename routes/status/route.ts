@@ -24,7 +24,7 @@ import { scopeDenied } from "../server/scope.ts";
 import { idOf, type Route, route, type Uses } from "../server/table.ts";
 import { affectedEvents, positionOf } from "../../actors/incidents/ranking.ts";
 import { FAULTS, serviceStateOf } from "../../actors/incidents/faults.ts";
-import { describeHold, HOLD_FIX } from "../../lib/store/live/hold.ts";
+import { describeHold, fixOfHold } from "../../lib/store/live/hold.ts";
 import { listSorted } from "../../lib/store/listing.ts";
 import { page, type PageDeps } from "../server/cursor.ts";
 import { changesBefore, type IncidentChange } from "../../actors/incidents/changes/of_incidents.ts";
@@ -224,7 +224,7 @@ export const statusRoute: Route<IncidentDeps & PageDeps & Uses<"isDelivering" | 
       state: needsAction ? "incident" : isClear ? "ok" : "warning",
       service_state: serviceStateOf(now, incidents, delivering),
       delivering,
-      ...hold && { hold: { reason: hold.reason, message: describeHold(hold), fix: HOLD_FIX } },
+      ...hold && { hold: { reason: hold.reason, message: describeHold(hold), fix: fixOfHold(hold) } },
       incidents: shown.map((incident, i) => showIncident(incident, tenants, services.now(), changes[i])),
       next_cursor,
       totals,

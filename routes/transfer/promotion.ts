@@ -1,6 +1,12 @@
 /** The routes of `pylota-webhooks store promote`. Most services never call them, so their code is loaded at first use. */
 import * as z from "zod";
-import { auditIds, finishRequest, repeatRequest, walkCursor } from "../../actors/promotion/protocol.ts";
+import {
+  auditIds,
+  finishRequest,
+  repeatRequest,
+  walkCursor,
+  withdrawals,
+} from "../../actors/promotion/protocol.ts";
 import type { PromotionDeps } from "../../actors/promotion/deps.ts";
 import { NO_FIELDS, post, type TransferRoute } from "./route.ts";
 
@@ -27,6 +33,7 @@ export const PROMOTION_ROUTES: readonly TransferRoute[] = [
     repeatRequest,
     async (steps, d, { changes }) => ({ outcomes: await steps.repeatChanges(d, changes) }),
   ),
+  step("withdraw", withdrawals, (steps, d, body) => steps.withdrawCopies(d, body)),
   step(
     "cut-off",
     z.strictObject({ staging: z.boolean(), cursor: walkCursor }),

@@ -1,5 +1,7 @@
 /** The chart's `ca`: the service runs on Node as the rendered pod says, against servers with private authorities. */
 import assert from "node:assert/strict";
+import { mintKey } from "../../lib/api_key_text.ts";
+import { realRandom } from "../../lib/runtime/ports.ts";
 import { hasNode } from "../../tools/test/nodes.ts";
 import { startSmtp } from "../actors/alerts/smtp_server.ts";
 import { Cluster } from "../lib/postgres/urls/cluster.ts";
@@ -37,6 +39,7 @@ Deno.test("chart: with ca, the store, an outbox and SMTP are trusted, and no URL
   const secrets: Record<string, Env> = {
     "pylota-webhooks": {
       ...SECRETS,
+      PM_FIRST_KEY: mintKey("live", realRandom).text,
       PM_OUTBOX: urlOf("shop"),
       PM_SMTP_URL: smtp.url.replace(/\?ca=.*/, ""),
       PM_PUBLIC_URL: "https://127.0.0.1/hooks",

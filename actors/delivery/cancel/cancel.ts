@@ -68,6 +68,15 @@ export async function cancel(
   return { ...left, count: marked + left.count };
 }
 
+/** For a caller that cancels at very many endpoints, while nothing is sent. A count reads all Fanout jobs each time. */
+export async function cancelAllUncounted(
+  endpoint: EndpointId,
+  d: WaitingDeps & LineDeps & StoredDeps,
+): Promise<void> {
+  await cancelWaiting(endpoint, () => true, d);
+  await storeCancellation(endpoint, {}, d.ids.ulid(), d);
+}
+
 /** What `cancel` would come to now. @param limit how many deliveries it examines */
 export async function previewCancel(
   endpoint: EndpointId,

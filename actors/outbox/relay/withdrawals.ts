@@ -55,14 +55,12 @@ export async function withdrawEvents(d: WithdrawalDeps, keys: Iterable<EventKey>
   const oldest = d.now() - WITHDRAWALS_KEPT_MS, recent = [...keys].filter((key) => ulidTime(key) > oldest);
   if (recent.length === 0 || !await hasOutbox(d.kv)) return;
   for (let i = 0; i < recent.length; i += EVENTS_PER_ENTRY) {
-    const events = recent.slice(i, i + EVENTS_PER_ENTRY);
-    await change(
-      d.committer,
-      "withdrawals",
-      async () => ({ unit: await entryOf(d, { events }), result: null }),
-    );
+    await addWithdrawal(d, { events: recent.slice(i, i + EVENTS_PER_ENTRY) });
   }
 }
+
+export const addWithdrawal = (d: WithdrawalDeps, row: WithdrawalRow): Promise<null> =>
+  change(d.committer, "withdrawals", async () => ({ unit: await entryOf(d, row), result: null }));
 
 /** What the commit that deletes a tenant must include. */
 export async function tenantWithdrawal(d: WithdrawalDeps, tenant: TenantId): Promise<Unit> {
@@ -83,18 +81,17 @@ export async function readWithdrawals(kv: Kv, after: number | undefined): Promis
   page.cursor = last;
   for await (const { key, value } of kv.list(range)) {
     if ("tenant" in value) page.tenants.push(value.tenant);
+    else if ("digests" in value) page.events.push(...value.digests);
     else for (const event of value.events) keys.add(event);
-    if (keys.size < EVENTS_PER_PAGE && ++entries < ENTRIES_PER_PAGE) continue;
+    if (keys.size + page.events.length < EVENTS_PER_PAGE && ++entries < ENTRIES_PER_PAGE) continue;
     page.cursor = key[1] as number;
     break;
   }
   // Every relayed event has an id from its producer.
   const rows = [...await readRows(kv, [...keys])].filter(([, { kind }]) => kind === "custom");
   const ids = await givenIdsOf(kv, rows);
-  page.events = rows.filter(([key]) => ids.has(key))
-    .map(([key, { tenant, owner }]) => ({
-      tenant: tenant!,
-      digest: digestOf(tenant!, owner, ids.get(key)!),
-    }));
+  for (const [key, { tenant, owner }] of rows) {
+    if (ids.has(key)) page.events.push({ tenant: tenant!, digest: digestOf(tenant!, owner, ids.get(key)!) });
+  }
   return { ...page, hasMore: page.cursor < last };
 }

@@ -136,7 +136,8 @@ const REMOVED: Record<string, Shape> = {
   past_url: object({ url: string }),
   outbox_receipts: object({ issued: arrayOf(string) }),
   outbox_withdrawal: (value, key) =>
-    object({ events: arrayOf(string) })(value, key) || object({ tenant: string })(value, key),
+    [object({ events: arrayOf(string) }), object({ tenant: string }), object({ digests: arrayOf(object()) })]
+      .some((fits) => fits(value, key)),
   outbox_withdrawals: number,
   session: object({ lookup: string }),
   ev_alias: object({ key: string }),

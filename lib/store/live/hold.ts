@@ -33,8 +33,18 @@ export const causeOfHold = (hold: Hold): string =>
 
 export const HOLD_EFFECT = "It accepts events, but sends and deletes nothing.";
 
-export const HOLD_FIX: string = "To make it the live store, run: pylota-webhooks store promote. " +
-  "For a staging copy, add --staging.";
+/** How a hold ends. */
+export function fixOfHold({ reason }: Pick<Hold, "reason">): string {
+  if (reason === "moved" || reason === "replaced") {
+    return "Set PM_STORE to that store. To go back to this one instead, run: pylota-webhooks store promote";
+  }
+  if (reason === "other_environment") {
+    return "If the name is wrong, correct it. To rename the live store, run: pylota-webhooks store promote. " +
+      "For a staging copy, add --staging.";
+  }
+  return "To make it the live store, run: pylota-webhooks store promote, with --from OLD_STORE or --audit FILE. " +
+    "For a staging copy, add --staging.";
+}
 
 export const describeHold = (hold: Hold): string =>
   `The store is held, because ${causeOfHold(hold)}. ${HOLD_EFFECT}`;
@@ -44,6 +54,6 @@ export const storeHeld = (hold: Hold): ApiError =>
   new ApiError(
     "store_held",
     `Cannot do this now: the store is held, because ${causeOfHold(hold)}.`,
-    HOLD_FIX,
+    fixOfHold(hold),
     { reason: hold.reason },
   );

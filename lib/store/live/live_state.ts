@@ -34,6 +34,8 @@ export interface Numbering {
 export class LiveState {
   /** Null: the store is the live one. */
   hold: Hold | null = null;
+  /** When the store became a staging copy, Unix ms. */
+  stagingSince: number | undefined;
   /** Null: in doubt, or not read yet. */
   numbering: Numbering | null = null;
   readonly #changed = Promise.withResolvers<void>();
@@ -100,6 +102,7 @@ export class LiveState {
       if (isNews && this.#compared !== null) this.#changed.resolve();
       this.#floor = Math.max(this.#floor, floorOf(row, now(), hold !== null && isNews));
       this.hold = hold;
+      this.stagingSince = row.staging_since;
     }
     this.#compared = server;
     this.#coveredLosses = losses;

@@ -23,11 +23,13 @@ export const isTrial = (recorded: string | undefined, env: Readonly<Record<strin
   ![env.PM_ENV, recorded].includes("production") &&
   [undefined, ...TRIALS, env.PM_ENV_NAME?.toLowerCase()].includes(recorded);
 
+export const isOwnEnvironment = (recorded: string | undefined, environment: string): boolean =>
+  recorded === undefined || recorded === environment ||
+  TRIALS.includes(recorded) && UNNAMED.includes(environment);
+
 export function holdOf({ hold, environment: recorded }: StoreSchema, environment: string): Hold | null {
-  if (hold !== undefined) return hold;
-  const isOwn = recorded === undefined || recorded === environment ||
-    TRIALS.includes(recorded) && UNNAMED.includes(environment);
-  return isOwn ? null : { reason: "other_environment", recorded, environment };
+  if (hold !== undefined || isOwnEnvironment(recorded, environment)) return hold ?? null;
+  return { reason: "other_environment", recorded: recorded!, environment };
 }
 
 export interface Evidence {

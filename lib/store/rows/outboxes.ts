@@ -66,6 +66,8 @@ export const RECEIPTS_KEPT_MS = DAY_MS;
 export const withdrawalRow = z.union([
   z.object({ events: z.array(id<EventKey>()) }),
   z.object({ tenant: id<TenantId>() }),
+  // A promotion names events that its store lacks.
+  z.object({ digests: z.array(z.object({ tenant: z.string(), digest: z.string() })) }),
 ]);
 export type WithdrawalRow = z.infer<typeof withdrawalRow>;
 

@@ -37,6 +37,10 @@ export const storeSchema = z.object({
   database: databaseIdentity.optional(),
   sequence_floor: z.int().nonnegative().optional(),
   hold: storedHold.optional(),
+  /** A promotion has repeated the old store's changes up to this time. An export that goes on keeps their entries. */
+  repeated_until: ms.optional(),
+  /** When it became a staging copy. */
+  staging_since: ms.optional(),
   // Only `migrations/background_flags.ts` reads these. Every write of the row keeps them.
   failures_indexed: z.literal(true).optional(),
   jobs_queued: z.literal(true).optional(),

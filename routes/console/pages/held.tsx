@@ -1,8 +1,7 @@
 /** The only page of the console and the portal while the store is held. */
-import { causeOfHold, type Hold, HOLD_EFFECT } from "../../../lib/store/live/hold.ts";
+import { causeOfHold, fixOfHold, type Hold, HOLD_EFFECT } from "../../../lib/store/live/hold.ts";
 import type { Look } from "../look.ts";
 import { door, type View } from "../table.ts";
-import { Code } from "../ui/code.tsx";
 import { Note } from "../ui/kit.ts";
 
 /** @param look of the portal, whose visitors can do nothing about it */
@@ -17,15 +16,7 @@ export function heldPage(hold: Hold, look: Look | undefined): View {
       <Note tone="bad" title={`This store may not be the live one, because ${causeOfHold(hold)}.`}>
         {HOLD_EFFECT} Nobody can sign in, because access may have been revoked in the live store.
       </Note>
-      <p>To make it the live store, run:</p>
-      <Code id="promote" label="Command" text="pylota-webhooks store promote" wrap />
-      <p>To use it as a staging copy that reaches no customer, run:</p>
-      <Code
-        id="promote-staging"
-        label="Command for a staging copy"
-        text="pylota-webhooks store promote --staging"
-        wrap
-      />
+      <p>{fixOfHold(hold)}</p>
       <p>
         The <a href="/docs/operate/restore">guide to restores</a> has all steps.
       </p>

@@ -2,8 +2,10 @@
 import assert from "node:assert/strict";
 import { dirname } from "node:path";
 import { HOUR_MS } from "../../../lib/limits.ts";
+import { OUTBOX_SQL } from "../../../migrations/outbox/sql.ts";
 import { jobKeys } from "../../../lib/store/rows/jobs.ts";
 import { storeKeys } from "../../../lib/store/rows/store.ts";
+import type { Json } from "../../e2e/process/support/api.ts";
 import { openStore } from "../../support/deno_store.ts";
 import { PgServer, PSQL, whyNoPostgres } from "../../support/postgres.ts";
 import { psql } from "../../support/psql.ts";
@@ -170,3 +172,42 @@ Deno.test(
     assert.equal(await read(), null);
   },
 );
+
+for (const option of ["--from", "--audit"]) {
+  Deno.test(
+    `promote ${option}: an outbox sends no copy that was withdrawn while its relay was stopped`,
+    postgres,
+    async () => {
+      const PM_OUTBOX = (await sharedPostgres()).url();
+      await psql(PM_OUTBOX, OUTBOX_SQL);
+      await using site = await Site.open({ PM_OUTBOX });
+      const { path } = await site.endpoint("a");
+      await site.ok("PATCH", path, { paused: true });
+      await site.backUp();
+      const names = ["erased", "of-owner", "cancelled", "kept"];
+      for (const n of names) {
+        await psql(PM_OUTBOX, `select pylota.emit('shop', '${n}', 'order.paid', '{"n":"${n}"}', '${n}')`);
+      }
+      await eventually(
+        "all are relayed",
+        async () => await psql(PM_OUTBOX, "select count(*) from pylota.relayed") === "4",
+      );
+
+      await site.stopSending();
+      await site.ok("DELETE", "/events/erased/payload");
+      await site.ok("POST", "/tenants/shop/payload-erasures", { owner_id: "of-owner" });
+      await site.ok("POST", `${path}/cancellations`, { event_ids: ["cancelled"] });
+      const source = option === "--from" ? site.path("live") : await site.exportAudit();
+      await site.running.stop();
+      assert.equal((await site.promote([option, source], { PM_OUTBOX })).error, undefined);
+
+      await site.start("copy", { PM_OUTBOX });
+      await site.ok("PATCH", path, { paused: false });
+      await site.arrives("/a kept");
+      assert.deepEqual(
+        (await site.ok("GET", "/events?type=order.paid")).data.map(({ event_id }: Json) => event_id),
+        ["kept"],
+      );
+    },
+  );
+}

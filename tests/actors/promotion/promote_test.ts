@@ -89,20 +89,51 @@ Deno.test("promote: the store stays held without a source that reaches back, or 
     changes: entry.changes.map((one: Json) => ({ ...one, truncated: true })),
   });
   const cases: [() => Promise<string[]>, RegExp][] = [
-    [() => Promise.resolve([]), /up to 20.*Nothing waits.*nothing that was revoked.*--yes/s],
-    [async () => ["--audit", await site.exportAudit((all) => all.slice(0, 1))], /may not reach back.*--yes/s],
+    [() => Promise.resolve([]), /up to 20.*Nothing waits.*Nothing that was revoked.*--from.*--yes/s],
+    [
+      async () => ["--audit", await site.exportAudit((all) => all.slice(0, 1))],
+      /may lack the first changes.*--yes/s,
+    ],
     [async () => ["--audit", await site.exportAudit((all) => all.map(truncated))], /stays held.*lacks some/s],
     [
       async () => ["--audit", await site.exportAudit((all) => [...all, {}])],
       /line \d+ is not an audit entry/,
     ],
     [() => Promise.resolve(["--from", site.path("live")]), /a service runs on/],
-    [() => Promise.resolve(["--from", site.path("misspelt")]), /there is none at/],
+    [() => Promise.resolve(["--from", site.path("misspelt")]), /there is no such file/],
     [() => Promise.resolve(["--from", site.path("copy")]), /--from must be the old store/],
   ];
   for (const [args, why] of cases) assert.match((await site.promote(await args())).error ?? "", why);
   await site.start("copy");
   assert.equal(await site.hold(), "backup");
+});
+
+Deno.test("promote: a slip in the stores, the name or the mode needs a confirmation, or is refused", async () => {
+  await using site = await Site.open();
+  await site.backUp("older");
+  await site.endpoint("a");
+  await site.backUp();
+  await site.backUp("staging");
+  await site.running.stop();
+  const staging = { PM_ENV_NAME: "staging" }, from = (name: string) => ["--from", site.path(name)];
+  await site.promote(["--staging"], { ...staging, PM_STORE: site.path("staging") });
+  const cases: [string[], Record<string, string>, RegExp][] = [
+    [["--staging"], { ...staging, PM_STORE: site.path("live") }, /Nothing shows that it is a copy/],
+    [from("live"), staging, /comes from the environment "local".*add --staging/],
+    [from("older"), {}, /older than the store.*not the live one either, because it comes from a backup/],
+    [from("copy"), { PM_STORE: site.path("live") }, /It needs no promotion/],
+    [[...from("staging"), "--yes"], {}, /those of a staging copy/],
+  ];
+  for (const [args, env, why] of cases) assert.match((await site.promote(args, env)).error ?? "", why);
+  await site.start("live");
+  assert.equal(await site.hold(), null);
+});
+
+Deno.test("promote: a later promotion does not repeat what an earlier one has repeated", async () => {
+  await using site = await Site.open();
+  const { audit } = await rotate(site);
+  assert.equal(resultsOf(await site.promote(["--audit", audit])).length, 3);
+  assert.deepEqual(resultsOf(await site.promote(["--audit", audit, "--yes"])), []);
 });
 
 Deno.test("promote: a store on which a service delivers is refused, also for staging", async () => {
@@ -165,6 +196,8 @@ Deno.test("promote: a staging copy reaches no customer, and has one new key", as
   assert.equal((await site.call("GET", "/status")).status, 401, "production's key");
   assert.equal((await site.ok("GET", path, undefined, key)).enabled, false);
   assert.equal((await site.running.api("POST", new URL(source.url, "http://x").pathname, {})).status, 404);
+
+  assert.match((await site.call("POST", `${path}/test`, {}, key)).text, /this is a staging copy/);
 
   // Even an endpoint that somebody enables gets none of production's events.
   await site.ok("PATCH", path, { enabled: true }, key);

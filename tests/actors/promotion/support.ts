@@ -76,10 +76,10 @@ export class Site extends World {
     return hold?.reason ?? null;
   }
 
-  /** Copies the live file by `backup`, to the store `copy`. */
-  async backUp(): Promise<void> {
+  /** Copies the live file by `backup`, to the store with this name. */
+  async backUp(name = "copy"): Promise<void> {
     const env = { ...this.env, PM_STORE: this.path("live") };
-    assert.equal((await this.run(backupCommands[0]!, [this.path("copy")], env)).error, undefined);
+    assert.equal((await this.run(backupCommands[0]!, [this.path(name)], env)).error, undefined);
   }
 
   promote(args: string[], more: Env = {}): Promise<Outcome> {

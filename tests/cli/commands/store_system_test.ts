@@ -48,6 +48,7 @@ Deno.test("backup: a copy made beside a running service restores into a new file
   const env = { ...place.env, PM_STORE: restored };
   const back = await json(env, ["restore", copy]);
   assert.deepEqual([back.file, back.schema_version >= 1], [restored, true]);
+  await json(env, ["store", "promote", "--yes"]);
   well = true;
   await using _service = await startService(env);
   const arrived = () => new Set(receiver.accepted("/in").map(({ id }) => id));

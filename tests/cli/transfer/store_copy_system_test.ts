@@ -72,7 +72,7 @@ Deno.test(
     assert.ok(there.rows > EVENTS && there.secrets, JSON.stringify(there));
     // Expiry times are compared before a service runs, because it deletes rows, such as that of an incident that ends.
     const untouched = `${place.folder}/untouched/pm.db`;
-    await json(place.env, ["store", "copy", "--from", server.url(), "--to", untouched]);
+    await json(place.env, ["store", "copy", "--backup", "--from", server.url(), "--to", untouched]);
     const after = endsIn(untouched);
     await deliver({ ...place.env, PM_STORE: server.url() }, EVENTS / 2);
 

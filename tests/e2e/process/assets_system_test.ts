@@ -3,6 +3,8 @@ import assert from "node:assert/strict";
 import { cp, rename } from "node:fs/promises";
 import { basename, dirname } from "node:path";
 import { RELEASE } from "../../../lib/release.ts";
+import { mintKey } from "../../../lib/api_key_text.ts";
+import { realRandom } from "../../../lib/runtime/ports.ts";
 import { cachedBundle, NODE_MAIN } from "../../../tools/test/bundle_cache.ts";
 import { hasNode, requireNode } from "../../../tools/test/nodes.ts";
 import { startKvConnect } from "../../support/kv_connect/server.ts";
@@ -21,7 +23,11 @@ Deno.test("assets: Deno serves them from source", async () => {
 
 Deno.test("assets: Deno Deploy's entry serves them", async () => {
   await using store = startKvConnect();
-  await using platform = new Platform({ store, env: { ...SECRETS, PM_ENV: "production" }, idleMs: 60_000 });
+  await using platform = new Platform({
+    store,
+    env: { ...SECRETS, PM_ENV: "production", PM_FIRST_KEY: mintKey("live", realRandom).text },
+    idleMs: 60_000,
+  });
   await assertServesAssets(`http://127.0.0.1:${platform.port}`);
 });
 

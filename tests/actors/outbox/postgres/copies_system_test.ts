@@ -10,7 +10,7 @@ import { pgFaultOf } from "../../../../lib/postgres/faults.ts";
 import { postgresPorts } from "../../../support/postgres_ports.ts";
 import { json, pmail } from "../../../cli/support.ts";
 import { inFolder } from "../../../support/folder.ts";
-import type { PgServer } from "../../../support/postgres.ts";
+import { PgServer } from "../../../support/postgres.ts";
 import { psql } from "../../../support/psql.ts";
 import { eventually, runProgram } from "../../../support/within.ts";
 import { drained, emit, numbersOf, outbox, postgres, type World } from "./outbox_world.ts";
