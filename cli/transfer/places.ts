@@ -1,6 +1,5 @@
 /** Stores that `pylota-webhooks` opens itself, and what they must be for a copy. */
 import { resolve } from "node:path";
-import { CONFLICT, retryOnConflict } from "../../lib/store/commit/change.ts";
 import { storeFault } from "../../lib/store/faults/store_fault.ts";
 import { withHold } from "../../lib/store/live/hold.ts";
 import { SECOND_MS } from "../../lib/limits.ts";
@@ -27,6 +26,8 @@ export interface Place extends OpenedStore {
   store: string;
   /** For people. */
   shown: string;
+  /** It is a temporary copy of a damaged file. */
+  isStandIn?: true;
 }
 
 export async function opened<T>(
@@ -90,19 +91,18 @@ export async function mustBeStopped({ kv, shown }: Place, verb = "copy"): Promis
  * cannot serve either, until somebody repairs it, so that is only reported.
  */
 export async function holdStore(
-  { kv, shown, guardedClock }: Place,
+  { kv, shown, guardedClock, isStandIn }: Place,
   reason: "moved" | "replaced",
   notice: (text: string) => void,
 ): Promise<void> {
+  const unwritable = `${shown} cannot be written, so it is not held. Start no service on it.`;
+  if (isStandIn) return notice(unwritable);
   try {
-    await retryOnConflict(async () => {
-      const entry = await kv.get(storeKeys.schema()),
-        row = withHold(entry.value!, { reason, as_of: guardedClock.now() });
-      return (await kv.atomic().check(entry).set(storeKeys.schema(), row).commit()).ok || CONFLICT;
-    });
+    const row = withHold((await schemaOf(kv))!, { reason, as_of: guardedClock.now() });
+    await kv.atomic().set(storeKeys.schema(), row).commit();
   } catch (error) {
     if (storeFault(error) === null) throw error;
-    notice(`${shown} cannot be written, so it is not held. Start no service on it.`);
+    notice(unwritable);
   }
 }
 

@@ -1,11 +1,12 @@
 /**
- * `store copy --salvage`: a source that leaves out its damaged rows, and lists them. The source is not changed.
+ * `store copy --salvage`: a source that leaves out its damaged rows, and lists them. The source gets only its hold.
  * The temporary copy of a damaged file lies beside the new file, or beside the old one if the target is a database.
  */
 import { rm } from "node:fs/promises";
 import { realIds } from "../../lib/runtime/ports.ts";
 import { keyText, SALVAGE_ADVICE } from "../../lib/store/damage/damaged_row.ts";
 import { type DamageHandler, reportOnly } from "../../lib/store/damage/row_guard.ts";
+import { raisedFloor } from "../../lib/store/live/sequence_floor.ts";
 import { driverIn } from "../../lib/store/open_store.ts";
 import { type SchemaRow, storeKeys } from "../../lib/store/rows/store.ts";
 import { JOB_SHARDS_BEFORE } from "../../lib/store/versions/schema.ts";
@@ -49,7 +50,11 @@ export class Salvage {
     try {
       await opened(host, draft, () => Promise.resolve());
       this.isListComplete = rescueRows(store, draft);
-      return await opened(host, draft, (place) => work(lenient({ ...place, store, shown: store })));
+      return await opened(
+        host,
+        draft,
+        (place) => work(lenient({ ...place, store, shown: store, isStandIn: true })),
+      );
     } finally {
       for (const suffix of ["", "-wal", "-shm"]) await rm(draft + suffix, { force: true });
     }
@@ -76,6 +81,7 @@ export class Salvage {
       version: VERSIONS.length,
       job_shards: JOB_SHARDS_BEFORE,
       raised_at: guardedClock.now(),
+      sequence_floor: raisedFloor({ version: VERSIONS.length }, guardedClock.now()),
     };
     return {
       ...listing,
