@@ -1,5 +1,16 @@
-/** The routes of `pylota-webhooks store promote`. Most services never call them, so their code is loaded at first use. */
+/** The routes of `pylota-webhooks store promote`. */
 import * as z from "zod";
+import type { PromotionDeps } from "../../actors/promotion/deps.ts";
+import {
+  cutOff,
+  finishPromotion,
+  inTransfer,
+  knownEntries,
+  repeatChanges,
+  standingOf,
+  waitingIn,
+  withdrawCopies,
+} from "../../actors/promotion/promote.ts";
 import {
   auditIds,
   finishRequest,
@@ -7,37 +18,31 @@ import {
   walkCursor,
   withdrawals,
 } from "../../actors/promotion/protocol.ts";
-import type { PromotionDeps } from "../../actors/promotion/deps.ts";
 import { NO_FIELDS, post, type TransferRoute } from "./route.ts";
-
-type Steps = typeof import("../../actors/promotion/promote.ts");
 
 function step<B extends z.ZodType>(
   name: string,
   body: B,
-  take: (steps: Steps, d: PromotionDeps, body: z.output<B>) => Promise<unknown>,
+  take: (d: PromotionDeps, body: z.output<B>) => Promise<unknown>,
 ): TransferRoute {
   return post(`/promotion/${name}`, body, async ({ promotion }, body) => {
-    const steps = await import("../../actors/promotion/promote.ts");
-    if (promotion === undefined) throw steps.inTransfer();
-    return await take(steps, promotion, body) ?? {};
+    if (promotion === undefined) throw inTransfer();
+    return await take(promotion, body) ?? {};
   });
 }
 
+const cutOffRequest = z.strictObject({ staging: z.boolean(), cursor: walkCursor });
+
 export const PROMOTION_ROUTES: readonly TransferRoute[] = [
-  step("standing", NO_FIELDS, (steps, d) => steps.standingOf(d)),
-  step("waiting", NO_FIELDS, (steps, d) => steps.waitingIn(d)),
-  step("known", auditIds, async (steps, d, { ids }) => ({ ids: await steps.knownEntries(d, ids) })),
-  step(
-    "repeat",
-    repeatRequest,
-    async (steps, d, { changes }) => ({ outcomes: await steps.repeatChanges(d, changes) }),
-  ),
-  step("withdraw", withdrawals, (steps, d, body) => steps.withdrawCopies(d, body)),
+  step("standing", NO_FIELDS, standingOf),
+  step("waiting", NO_FIELDS, waitingIn),
+  step("known", auditIds, async (d, { ids }) => ({ ids: await knownEntries(d, ids) })),
+  step("withdraw", withdrawals, withdrawCopies),
+  step("repeat", repeatRequest, async (d, { changes }) => ({ outcomes: await repeatChanges(d, changes) })),
   step(
     "cut-off",
-    z.strictObject({ staging: z.boolean(), cursor: walkCursor }),
-    async (steps, d, { staging, cursor }) => ({ next: await steps.cutOff(d, staging, cursor) }),
+    cutOffRequest,
+    async (d, { staging, cursor }) => ({ next: await cutOff(d, staging, cursor) }),
   ),
-  step("finish", finishRequest, (steps, d, body) => steps.finishPromotion(d, body)),
+  step("finish", finishRequest, finishPromotion),
 ];

@@ -1,5 +1,5 @@
 /**
- * The routes of a store's transfer and promotion, which the `pylota-webhooks store` commands call. They are a table of their own:
+ * The routes of a store's transfer, which the `pylota-webhooks store` commands call. They are a table of their own:
  * they are served while the rest of the API is not, and no API key reaches them.
  * Each call may be repeated. The routes are in neither the OpenAPI document nor the client libraries.
  */
@@ -21,7 +21,6 @@ import {
 } from "../../actors/transfer/import.ts";
 import { statusOf, type TransferDeps } from "../../actors/transfer/status.ts";
 import { page } from "../../lib/store/transfer/page.ts";
-import { PROMOTION_ROUTES } from "./promotion.ts";
 import { NO_FIELDS, post, TRANSFER_PREFIX, type TransferRoute } from "./route.ts";
 
 /** Responds with the status after the step. */
@@ -47,5 +46,4 @@ export const TRANSFER_ROUTES: readonly TransferRoute[] = [
     step((d, body) => finishImport(d, body.transfer_id)),
   ),
   post("/import/discard", NO_FIELDS, step(discardImport)),
-  ...PROMOTION_ROUTES,
 ];

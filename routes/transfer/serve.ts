@@ -19,8 +19,10 @@ import { readBody } from "../server/body.ts";
 import { errorAnswer, faultOf, methodNotAllowed } from "../server/errors.ts";
 import { JSON_HEADERS } from "../server/stages/render.ts";
 import { type StoreDeps, TRANSFER_PREFIX, type TransferRoute } from "./route.ts";
+import { PROMOTION_ROUTES } from "./promotion.ts";
 import { TRANSFER_ROUTES } from "./rows.ts";
 
+const ROUTES = [...TRANSFER_ROUTES, ...PROMOTION_ROUTES];
 export const TRANSFER_PERMISSION = "store:transfer";
 
 export interface TransferServices {
@@ -45,7 +47,7 @@ export async function serveTransfer(
   s: TransferServices,
 ): Promise<Response> {
   const id = s.ids.next("request"), { pathname } = new URL(request.url);
-  const row = TRANSFER_ROUTES.find(({ path }) => path === pathname);
+  const row = ROUTES.find(({ path }) => path === pathname);
   const fields = { request_id: id, route: row?.path ?? "none" };
   const respond = (status: number, code: string, body: string, more = {}): Response => {
     s.log.info("http_request", {

@@ -4,6 +4,7 @@ import { attemptKeys, type DeliveryState } from "../../lib/store/rows/attempts.t
 import { eventKeys } from "../../lib/store/rows/events.ts";
 import { isNobody, ownerKeys } from "../../lib/store/rows/owners.ts";
 import { recoveryKeys, type RecoveryRow } from "../../lib/store/rows/recoveries.ts";
+import { type SchemaRow, storeKeys } from "../../lib/store/rows/store.ts";
 import { tenantKeys, type TenantRow } from "../../lib/store/rows/tenants.ts";
 import { FAMILY } from "./facts.ts";
 import { checkIndex } from "./index_rules.ts";
@@ -185,7 +186,12 @@ function checkOwners({ model, producers, store }: World): void {
     const count = store.value<number>(ownerKeys.ownerState(owner, "count")) ?? 0;
     if (count !== events.length) model.violated("O1", `${name} counts ${count} events of ${events.length}`);
     const meta = store.value<number>(ownerKeys.ownerMeta(owner)) ?? 0;
-    if (meta !== (model.sequences.get(name) ?? 0)) model.violated("O2", `the counter of ${name} is ${meta}`);
+    // An owner that begins after a failover stands at the floor until its first event.
+    const isAtFloor = events.length === 0 &&
+      meta <= (store.value<SchemaRow>(storeKeys.schema())?.sequence_floor ?? 0);
+    if (!isAtFloor && meta !== (model.sequences.get(name) ?? 0)) {
+      model.violated("O2", `the counter of ${name} is ${meta}`);
+    }
     if (new Set(events.map(({ seq }) => seq)).size !== events.length) {
       model.violated("O2", `${name} gave out a sequence twice`);
     }

@@ -1,5 +1,7 @@
 /** Chromium signs in through a provider on another site, which has TLS from a private authority. */
 import assert from "node:assert/strict";
+import { mintKey } from "../../../lib/api_key_text.ts";
+import { realRandom } from "../../../lib/runtime/ports.ts";
 import type { Browser, Page } from "playwright-core";
 import { hasNode } from "../../../tools/test/nodes.ts";
 import { faults, withPage } from "../../routes/console/browser/page.ts";
@@ -51,7 +53,7 @@ Deno.test("sso: behind nginx under a path, a sign-in starts on Deno and ends on 
   await using stack = new AsyncDisposableStack();
   const address = `127.0.0.1:${freePort()}`, base = `https://${address}/hooks`, PM_PORT = String(freePort());
   const { idp, folder, env, trust } = await setUp(stack, base),
-    production = { ...env, ...trust, PM_ENV: "production" };
+    production = { ...env, ...trust, PM_ENV: "production", PM_FIRST_KEY: mintKey("live", realRandom).text };
   stack.use(await startService(production, { runtime: "deno" }));
   stack.use(await startService({ ...production, PM_PORT }, { runtime: "node" }));
   stack.use(

@@ -133,6 +133,7 @@ Deno.test("every route under almost any request: no 500, one error shape, and wh
       async (asked) => {
         await withApi(async (api) => {
           const world = await fixture(api);
+          await api.services.outboxes.storeId(); // its first reader creates it
           for (const one of asked) await told(one, ask(api, world, one));
         })();
       },
