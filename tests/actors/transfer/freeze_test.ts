@@ -5,6 +5,7 @@ import { parseSettings } from "../../../lib/settings/config.ts";
 import { Schema } from "../../../lib/store/versions/schema.ts";
 import { storeKeys } from "../../../lib/store/rows/store.ts";
 import { VERSIONS } from "../../../migrations/versions.ts";
+import { PROMOTION_ROUTES } from "../../../routes/transfer/promotion.ts";
 import { TRANSFER_ROUTES } from "../../../routes/transfer/rows.ts";
 import { denoHost } from "../../../runtimes/deno/host.ts";
 import { openStore } from "../../support/deno_store.ts";
@@ -129,7 +130,7 @@ Deno.test("U1: a frozen store has a version that no release knows, and raising t
 Deno.test("store:transfer: no API key has it or can grant it, and the transfer key has nothing else", async () => {
   await using world = new World();
   const a = await world.start("a"), unset = await world.start("b", { PM_TRANSFER_KEY: "" });
-  for (const { method, path } of TRANSFER_ROUTES) {
+  for (const { method, path } of [...TRANSFER_ROUTES, ...PROMOTION_ROUTES]) {
     const refusals = [a.api, unset.transfer].map((call) => expecting(403, call(method, path)));
     for (const { error } of await Promise.all(refusals)) {
       assert.equal(error.details.required, "store:transfer");

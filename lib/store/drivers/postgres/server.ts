@@ -16,10 +16,6 @@ const CLUSTER = "select system_identifier as value from pg_catalog.pg_control_sy
 /** The control file has the new timeline only after the first checkpoint. */
 const TIMELINE = "select left(pg_catalog.pg_walfile_name(pg_catalog.pg_current_wal_lsn()), 8) as value";
 
-/** Gives the row $1 a new version, and leaves its value. */
-export const RENEW_ROW =
-  "update pylota_store.rows set version = nextval('pylota_store.versions') where key = $1";
-
 async function readServer(connection: Connection): Promise<Server> {
   // A provider may have revoked either function.
   const ifAllowed = (sql: string): Promise<string | null> =>

@@ -8,7 +8,7 @@ import { isDirect, SERVER_START } from "../../../postgres/pooler.ts";
 import { OLDEST_TRANSACTIONS } from "./oldest_transactions.ts";
 import { PooledCalls } from "./pooled_calls.ts";
 import { type Layout, readRelease, type Table } from "./schema/layout.ts";
-import { RENEW_ROW, type ServerWatch } from "./server.ts";
+import type { ServerWatch } from "./server.ts";
 import type { Caller } from "./session.ts";
 import { ADVANCE_VERSIONS, type Versions } from "./commit/versions.ts";
 
@@ -111,6 +111,9 @@ const COMMITS: Record<string, string> = {
   commit_peek_history: peekingAt(HISTORY),
   commit_peek_queue: peekingAt(QUEUE),
 };
+
+/** Gives the row $1 a new version, and leaves its value. */
+const RENEW_ROW = "update pylota_store.rows set version = nextval('pylota_store.versions') where key = $1";
 
 const STATEMENTS: Record<string, string> = {
   ...readsOf("history", HISTORY),
