@@ -1,14 +1,9 @@
 /** Opens the store that `PM_STORE` names, with the host's driver for it (`drivers/driver.ts`). */
 import { resolve } from "node:path";
 import { OperatorError } from "../errors.ts";
-import {
-  type Abilities,
-  NoStoreError,
-  type Opened,
-  type StoreDriver,
-  type StorePorts,
-} from "./drivers/driver.ts";
+import type { Abilities, Opened, StoreDriver, StorePorts } from "./drivers/driver.ts";
 import { patiently } from "./faults/patience.ts";
+import { NoStoreError } from "./faults/store_fault.ts";
 import type { Kv } from "./kv.ts";
 import { storeKeys } from "./rows/store.ts";
 import { findDriver, type Storage, storeForms } from "./storage.ts";

@@ -44,11 +44,6 @@ export interface Progress {
   isDone: boolean;
 }
 
-/** See `StorePorts.mustExist`. */
-export class NoStoreError extends Error {
-  override name = "NoStoreError";
-}
-
 /** What a driver needs of its surroundings. */
 export interface StorePorts {
   timers: Timers;

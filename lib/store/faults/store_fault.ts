@@ -102,3 +102,8 @@ export function codeOf(error: unknown): string {
   if (fault !== null) return `store_${fault}`;
   return error instanceof Error ? error.name : "unknown";
 }
+
+/** The store does not exist, and may not be created (`StorePorts.mustExist`). */
+export class NoStoreError extends Error {
+  override name = "NoStoreError";
+}

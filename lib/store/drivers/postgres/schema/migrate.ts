@@ -3,7 +3,7 @@ import { SECOND_MS } from "../../../../limits.ts";
 import { type Connection, ConnectionEnded, PgError, silence } from "../../../../postgres/connection.ts";
 import type { Timers } from "../../../../runtime/ports.ts";
 import { inTime } from "../../../../runtime/waits.ts";
-import { NoStoreError } from "../../driver.ts";
+import { NoStoreError } from "../../../faults/store_fault.ts";
 import { STATEMENT_MS } from "../statements.ts";
 import decode from "../views/decode.sql" with { type: "text" };
 import views from "../views/views.sql" with { type: "text" };
