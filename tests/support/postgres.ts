@@ -117,7 +117,8 @@ export class PgServer implements AsyncDisposable {
   /** Stops this server for good, and moves its data to a new cluster with `pg_upgrade`. */
   async upgrade({ isSamePort = false } = {}): Promise<PgServer> {
     const folder = await makeFolder(), port = await reservePort();
-    await createDataFolder(join(folder, "data"), join(BINARIES!, "initdb"), INITDB_ARGS, ids);
+    // Servers from the template share their system identifier, which a real upgrade changes.
+    await runProgram(join(BINARIES!, "initdb"), [...INITDB_ARGS, join(folder, "data")], { ...ids, cwd: "/" });
     const server = new PgServer(folder, isSamePort ? this.port : port, this.options);
     await this.stop();
     const { code, stdout } = await runProgram(join(BINARIES!, "pg_upgrade"), [

@@ -188,7 +188,7 @@ Deno.test("promote: a staging copy reaches no customer, and has one new key", as
   );
   await site.stopSending();
   await site.ok("PATCH", path, { paused: false });
-  await site.send("unrouted");
+  const { event } = await site.send("unrouted");
   await site.backUp();
 
   const staging = { PM_ENV_NAME: "staging" }, { key } = (await site.promote(["--staging"], staging)).result;
@@ -198,6 +198,10 @@ Deno.test("promote: a staging copy reaches no customer, and has one new key", as
   assert.equal((await site.running.api("POST", new URL(source.url, "http://x").pathname, {})).status, 404);
 
   assert.match((await site.call("POST", `${path}/test`, {}, key)).text, /this is a staging copy/);
+
+  const statusOfEvent = async () => (await site.ok("GET", `/events/${event.id}`, undefined, key)).status;
+  await eventually("it has ended", async () => await statusOfEvent() !== "pending");
+  assert.equal(await statusOfEvent(), "cancelled");
 
   // Even an endpoint that somebody enables gets none of production's events.
   await site.ok("PATCH", path, { enabled: true }, key);
