@@ -199,9 +199,10 @@ Deno.test("promote: a staging copy reaches no customer, and has one new key", as
 
   assert.match((await site.call("POST", `${path}/test`, {}, key)).text, /this is a staging copy/);
 
-  const statusOfEvent = async () => (await site.ok("GET", `/events/${event.id}`, undefined, key)).status;
-  await eventually("it has ended", async () => await statusOfEvent() !== "pending");
-  assert.equal(await statusOfEvent(), "cancelled");
+  await eventually("the unrouted event ends as cancelled, and not as missed", async () => {
+    const { data } = await site.ok("GET", `${path}/deliveries`, undefined, key);
+    return data.some(({ event_id, error }: Json) => event_id === event.id && error === "cancelled");
+  });
 
   // Even an endpoint that somebody enables gets none of production's events.
   await site.ok("PATCH", path, { enabled: true }, key);
