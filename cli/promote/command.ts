@@ -11,12 +11,13 @@ import { confirm } from "../confirm.ts";
 import { storeArgument } from "../store_argument.ts";
 import { announceStore } from "../store_target.ts";
 import { refuseStoreConflict } from "../target_conflict.ts";
-import { holdStore, mustBeStopped, mustExist, opened, type Place, shownStore } from "../transfer/places.ts";
+import { holdStore, mustBeStopped, type Place, shownStore } from "../transfer/places.ts";
 import { serviceClient, serviceUrlIn } from "../transfer/service_client.ts";
 import { readAuditFiles } from "./audit_file.ts";
 import { PromotionClient, withLocalService } from "./client.ts";
 import { doubtsOfGoingLive, doubtsOfStaging } from "./doubts.ts";
 import { type Found, laterInExport, laterInStore } from "./later_changes.ts";
+import { withOldStore } from "./old_store.ts";
 import { type HashOfOwner, withdrawalsOfEntries, withdrawalsOfStore } from "./outbox_copies.ts";
 import { outboxGaps } from "./outbox_gaps.ts";
 import { changeLines, gapLine, iso, type Repeated, standingLines, waitingLine } from "./report.ts";
@@ -59,19 +60,10 @@ export const promoteCommand: Command = {
     if (from !== undefined && files.length > 0) {
       throw new CommandLineError("give --from or --audit, not both");
     }
-    if (from !== undefined && serviceUrlIn("--from", from) !== null) {
-      throw new CommandLineError(
-        "--from must be a store; for a running service, export its audit log and use --audit",
-      );
-    }
     const exported = files.length === 0 ? null : await readAuditFiles(files);
-    const withOld = async (work: (old: Place | null) => Promise<void>): Promise<void> => {
-      if (from === undefined) return await work(null);
-      const store = storeArgument(line, "--from", from);
-      await mustExist(line.host.storage, store, "read");
-      await opened(line.host, store, work, { mustExist: true });
-    };
-    await withOld((old) => withTarget(line, old, (target) => promote(line, target, { old, exported })));
+    const run = (old: Place | null): Promise<void> =>
+      withTarget(line, old, (target) => promote(line, target, { old, exported }));
+    await (from === undefined ? run(null) : withOldStore(line, from, run));
   },
 };
 

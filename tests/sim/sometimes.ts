@@ -24,7 +24,7 @@ export const SOMETIMES: readonly string[] = [
   ...["code_made", "code_failed", "code_busy", "received_transformed", "output_replaced", "ended_skipped"],
   ...["throttled", "throttle_ended", "throttle_lifted", "sent_at_a_slow_rate", "attempt_made_up"],
   ...["bell_dropped", "bell_repeated", "doorbell", "cron_missed", "swept"],
-  ...["killed", "stopped", "start_failed", "poisoned"],
+  ...["killed", "stopped", "start_failed", "poisoned", "sequences_jumped"],
   ...acts.map((act) => `net_${act}`),
   ...STEP_KINDS.map((kind) => `step_${kind}`),
   ...["attempt_succeeded", "attempt_failed", "attempt_dead"],

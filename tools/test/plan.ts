@@ -49,7 +49,7 @@ const MAX_SYSTEM_WORKERS = 8;
  * `--part=busy` does not, so CI can run both at once without leaving a core idle or overloading it.
  */
 const WAITING =
-  /alerts\/crash|browser\/degraded|backlog\/catch_up|hanging\/|paused_system|store_away|store\/outages\/|deadlines_system|idle_timeout|clocks_system|disk_full|docs\/restore_|network_system|platform\/deploy|workers\/(outbox\/away|waiting\/)/;
+  /alerts\/crash|browser\/degraded|backlog\/catch_up|hanging\/|paused_system|store_away|store\/outages\/|deadlines_system|idle_timeout|clocks_system|disk_full|network_system|platform\/deploy|workers\/(outbox\/away|waiting\/)/;
 
 export const mostlyWaits = (file: string): boolean => WAITING.test(file);
 

@@ -83,6 +83,7 @@ Deno.test("promote: the store stays held without a source that reaches back, or 
   await using site = await Site.open();
   const { path } = await site.endpoint("a");
   await site.backUp();
+  await Deno.writeFile(site.path("torn"), (await Deno.readFile(site.path("copy"))).fill(255, 12_288));
   await site.ok("POST", `${path}/cancellations`, { types: ["order.*"] });
   const truncated = (entry: Json) => ({
     ...entry,
@@ -101,6 +102,7 @@ Deno.test("promote: the store stays held without a source that reaches back, or 
     ],
     [() => Promise.resolve(["--from", site.path("live")]), /a service runs on/],
     [() => Promise.resolve(["--from", site.path("misspelt")]), /there is no such file/],
+    [() => Promise.resolve(["--from", site.path("torn")]), /it is damaged.*--audit/],
     [() => Promise.resolve(["--from", site.path("copy")]), /--from must be the old store/],
   ];
   for (const [args, why] of cases) assert.match((await site.promote(await args())).error ?? "", why);
