@@ -41,8 +41,9 @@ import { walk } from "./walk.ts";
 export async function standingOf(d: PromotionDeps): Promise<Standing> {
   const hold = d.hold(), recorded = hold !== null && "as_of" in hold ? hold.as_of : undefined;
   const as_of = recorded ?? await lastActivityOf(d.kv);
+  // A copy has the heartbeats of the live store's instances.
   const delivering = (await liveHeartbeats(d.kv, d.now)).flatMap(({ value }) =>
-    value.deliveries_off ? [] : value.at
+    value.deliveries_off || value.at <= (recorded ?? 0) ? [] : value.at
   );
   if (d.isDelivering) delivering.push(d.now());
   const { environment, repeated_until = 0 } = (await d.kv.get(storeKeys.schema())).value!;

@@ -170,7 +170,7 @@ async function withdrawCopies(
   }
 }
 
-/** A copy has the heartbeats of the live store's instances. They are waited out. @throws Refused if one is renewed */
+/** A heartbeat may be that of an instance which has died, so it is waited out. @throws Refused if one is renewed */
 async function stillStanding(line: Line, client: PromotionClient): Promise<Standing> {
   const first = await client.standing();
   for (let standing = first;; standing = await client.standing()) {
