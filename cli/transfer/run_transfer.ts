@@ -6,7 +6,7 @@ import { type ImportRequest, requireImportable } from "../../actors/transfer/imp
 import type { TransferStatus } from "../../actors/transfer/status.ts";
 import { ApiError } from "../../lib/errors.ts";
 import { MINUTE_MS } from "../../lib/limits.ts";
-import { realClock, realTimers } from "../../lib/runtime/ports.ts";
+import { realClock, realNow, realTimers } from "../../lib/runtime/ports.ts";
 import { pause } from "../../lib/runtime/waits.ts";
 import { withHold } from "../../lib/store/live/hold.ts";
 import type { StoreSchema } from "../../lib/store/rows/store.ts";
@@ -88,7 +88,9 @@ export async function importFrom(
   request: ImportRequest,
   options: TransferOptions,
 ): Promise<Transferred> {
-  const schema = options.isBackup ? withHold(source.schema, { reason: "backup" }) : source.schema;
+  const schema = options.isBackup
+    ? withHold(source.schema, { reason: "backup", as_of: realNow() })
+    : source.schema;
   const prepared = await prepare(target, { ...request, schema }), id = prepared.transfer_id!;
   const { phase, cursor, rows } = prepared.import!, isResumed = phase === "written" || cursor !== null;
   if (isResumed) options.notice(`Resuming after ${rows} rows.`);
