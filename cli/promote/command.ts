@@ -3,6 +3,7 @@ import { netChanges } from "../../actors/promotion/later_changes.ts";
 import type { LaterChange, Standing } from "../../actors/promotion/protocol.ts";
 import { onOneLine } from "../../clients/cli/text.js";
 import { mintKey } from "../../lib/api_key_text.ts";
+import { iso } from "../../lib/instants.ts";
 import { SECOND_MS } from "../../lib/limits.ts";
 import { pause } from "../../lib/runtime/waits.ts";
 import { readSettings } from "../../lib/settings/config.ts";
@@ -20,7 +21,7 @@ import { type Found, laterInExport, laterInStore } from "./later_changes.ts";
 import { withOldStore } from "./old_store.ts";
 import { type HashOfOwner, withdrawalsOfEntries, withdrawalsOfStore } from "./outbox_copies.ts";
 import { outboxGaps } from "./outbox_gaps.ts";
-import { changeLines, gapLine, iso, type Repeated, standingLines, waitingLine } from "./report.ts";
+import { changeLines, gapLine, type Repeated, standingLines, waitingLine } from "./report.ts";
 
 const POLL_MS = SECOND_MS / 4;
 

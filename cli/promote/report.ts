@@ -1,5 +1,6 @@
 /** The words of `store promote`. Pure. */
 import type { LaterChange, Outcome, Standing, Waiting } from "../../actors/promotion/protocol.ts";
+import { iso } from "../../lib/instants.ts";
 import { SECOND_MS } from "../../lib/limits.ts";
 import { describeSpan } from "../../lib/retries/schedule_text.ts";
 import type { Source } from "./doubts.ts";
@@ -17,8 +18,6 @@ const HEADINGS: Readonly<Record<Outcome["result"], string>> = {
   needs_you: "Repeated as far as possible, and the rest is up to you",
   failed: "Could not be repeated",
 };
-
-export const iso = (ms: number): string => new Date(ms).toISOString();
 
 const counted = (count: number, one: string, many = `${one}s`): string =>
   `${count} ${count === 1 ? one : many}`;
@@ -50,7 +49,8 @@ export function waitingLine({ deliveries, endpoints, unrouted_events }: Waiting)
 export function changeLines(changes: readonly Repeated[]): string[] {
   return Object.entries(HEADINGS).flatMap(([result, heading]) => {
     const all = changes.filter((change) => change.result === result);
-    if (all.length === 0 || result === "absent") return all.length === 0 ? [] : [`${heading}: ${all.length}`];
+    if (all.length === 0) return [];
+    if (result === "absent") return [`${heading}: ${all.length}`];
     // What asks for a person is never cut off.
     const shown = all[0]!.note === undefined ? all.slice(0, MAX_LISTED) : all;
     return [

@@ -61,7 +61,7 @@ export function changesOfSelection({ event_ids, types, since, until }: CancelSel
 
 /**
  * The selection of an entry `webhook.deliveries_cancelled` or `webhook.event_skipped`. Whoever repeats it also bounds it
- * by the entry's time. Earlier releases continue a list in `event_ids.2` and so on. Pure.
+ * by the entry's time. A stored entry may continue a list in `event_ids.2` and so on. Pure.
  * @returns null if the entry is truncated, redacted or malformed
  */
 export function selectionOfChanges(changes: readonly FieldChange[]): CancelSelection | null {

@@ -11,7 +11,7 @@ export const DELIVERY = {
   settings: {
     PM_DELIVERIES: {
       about: "`off` sends no webhook or e-mail and reads no outbox, like `serve --no-deliveries`. " +
-        "The reference lists [what else is off](command-line.md#an-instance-without-deliveries).",
+        "The reference lists [what else is off](../reference/command-line.md#an-instance-without-deliveries).",
       default: "on",
     },
     PM_RETRY_SCHEDULE: {

@@ -18,7 +18,7 @@ export const SERVER = {
     },
     PM_ENV_NAME: {
       about:
-        "The name that the console, the command and `/health` show, such as `Staging` for a second service in production mode. A store [is held](copies.md) under another name than its own. An outbox's relay also compares it, to recognise a copy of the application's database.",
+        "The name that the console, the command and `/health` show, such as `Staging` for a second service in production mode. A store [is held](../reference/copies.md) under another name than its own. An outbox's relay also compares it, to recognise a copy of the application's database.",
       values: "up to 40 characters",
       unset: "the value of `PM_ENV`",
     },
@@ -82,7 +82,7 @@ export const STORE = {
     },
     PM_OUTBOX_KEEP_MINUTES: {
       about: "How many minutes an outbox keeps the copy of a relayed event, so that the relay can " +
-        "[send it again](outbox.md#when-the-services-store-loses-events) after a restore or a failover of the store. " +
+        "[send it again](../reference/outbox.md#when-the-services-store-loses-events) after a restore or a failover of the store. " +
         "It also applies to `pylota-webhooks relay`.",
       default: `${DEFAULT_KEEP_MINUTES}`,
     },
