@@ -89,11 +89,10 @@ export class TurnExtension {
 
   /** See `OutboxSession.takeNew`. */
   async takeNew(floor: number, limit: number): Promise<Waiting[] | null> {
-    const unseen = this.#unseen.above(floor), { hasStamps } = this.claim;
+    const unseen = this.#unseen.above(floor), { stampSource } = this.claim;
     if (unseen === null) return null;
     const values = [arrayOf(unseen.gaps.map(String)), `${unseen.highest}`, `${limit}`];
-    const name = hasStamps ? "new_stamped_events" : "new_events";
-    const rows = await this.connection.call(name, values, NEW_EVENTS(hasStamps));
+    const rows = await this.connection.call(`new_events_by_${stampSource}`, values, NEW_EVENTS[stampSource]);
     if (rows.length >= limit || rows.some((row) => row.at(-1) !== this.#identity)) return null;
     const events = rows.map(eventOf).sort(inCommitOrder);
     if (!this.claim.owns(events.map(({ stamp }) => stamp))) return null;

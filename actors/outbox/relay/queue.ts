@@ -106,9 +106,9 @@ export class Queue implements OutboxSession {
       connection.run(this.isDirect ? BEGIN : BEGIN + SETTINGS),
       this.#rows(TAKE_TURN),
       which === "next"
-        ? this.#rows<Waiting>(NEXT(claim.hasStamps), [`${this.#floor}`, position, place])
+        ? this.#rows<Waiting>(NEXT[claim.stampSource], [`${this.#floor}`, position, place])
         : which === "due"
-        ? this.#rows<Waiting>(DUE(claim.hasStamps))
+        ? this.#rows<Waiting>(DUE[claim.stampSource])
         : [],
       this.#retained.lastReceipt(),
     ]);

@@ -59,10 +59,14 @@ export const HELD = `exists (
     select from pylota.outbox b where b.tenant = e.tenant and b.owner = e.owner and ${inLine("b")}
   )`;
 
-/** Builds SQL with the stamp of the row `e`, and with null in its place for an outbox of version 6. */
-export function byStamps<T>(build: (stamp: string) => T): (hasStamps: boolean) => T {
-  const stamped = build("e.stamp"), unstamped = build("null::text");
-  return (hasStamps) => hasStamps ? stamped : unstamped;
+export const COUNT_IDS = "(select count(*) from pylota.ids)";
+
+/** Where the stamp of the row `e` comes from. Version 6 has no column, so the number of its ids stands for every row. */
+export type StampSource = "column" | "ids" | "none";
+
+/** Builds a statement once for each source of stamps. */
+export function byStamps(build: (stamp: string) => string): Record<StampSource, string> {
+  return { column: build("e.stamp"), ids: build(`${COUNT_IDS}::text`), none: build("null::text") };
 }
 
 /**

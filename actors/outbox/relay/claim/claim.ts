@@ -1,7 +1,7 @@
 /** Reads which service has claimed an outbox, and which database this is. `origin.ts` compares the two. */
 import type { Connection } from "../../../../lib/postgres/connection.ts";
 import { SERVER_START } from "../../../../lib/postgres/pooler.ts";
-import { CLAIM } from "../statements.ts";
+import { CLAIM, COUNT_IDS } from "../statements.ts";
 import type { DatabaseIdentity, Origin } from "./origin.ts";
 
 export interface Claim {
@@ -10,9 +10,13 @@ export interface Claim {
   origin: Origin | null;
 }
 
-/** A provider may have revoked the function, and an outbox of version 6 has no stamps. */
+/**
+ * A provider may have revoked the function, a restore without privileges leaves `pylota.ids` unreadable, and an outbox of
+ * version 6 has no stamps.
+ */
 const READABLE =
   `select pg_catalog.has_function_privilege('pg_catalog.pg_control_system()', 'execute') as cluster,
+  pg_catalog.has_table_privilege('pylota.ids', 'select') as ids,
   exists (select from pg_catalog.pg_attribute where attrelid = 'pylota.outbox'::regclass and attname = 'stamp') as stamp`;
 
 /** `pylota.relayed` may be large, so its index is read by a skip scan. */
@@ -24,8 +28,8 @@ const STAMPS = `with recursive copies (stamp) as (
 /** @param row the result of `CLAIM` */
 export function parseClaim(row: string | null): Claim | null {
   if (row === null) return null;
-  const { id, origin } = JSON.parse(row) as { id: string; origin: string | null };
-  return { service: id, origin: origin === null ? null : JSON.parse(origin) };
+  const { id, origin, ids } = JSON.parse(row) as { id: string; origin: string | null; ids: number | null };
+  return { service: id, origin: origin === null ? null : { ...JSON.parse(origin), ids } };
 }
 
 export async function readClaim(connection: Connection): Promise<Claim | null> {
@@ -44,16 +48,18 @@ export async function readDatabaseIdentity(
   const [row] = await connection.rows(
     `select concat_ws(' ', ${cluster}, 'pylota.outbox'::regclass::oid) as table, oid as database,
       ${SERVER_START} as started_at,
-      ${can!.stamp === "t" ? "pylota.stamp()" : "null"} as stamp
+      ${can!.stamp === "t" ? "pylota.stamp()" : "null"} as stamp,
+      ${can!.stamp === "f" && can!.ids === "t" ? COUNT_IDS : "null"} as ids
     from pg_catalog.pg_database where datname = current_database()`,
   );
-  const { table, database, started_at, stamp } = row!;
+  const { table, database, started_at, stamp, ids } = row!;
   return {
     table: table!,
     database: database!,
     started_at: started_at!,
     address,
     stamp: stamp ?? undefined,
+    ids: ids === null ? null : Number(ids),
   };
 }
 

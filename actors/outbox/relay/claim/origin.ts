@@ -27,6 +27,8 @@ export interface DatabaseIdentity {
   address: string;
   /** What a row gets that is written now. Absent: the outbox is version 6. */
   stamp?: string | undefined;
+  /** In version 6, the rows of `pylota.ids`. Each dump that is loaded adds one. Null: unreadable, or a later version. */
+  ids: number | null;
 }
 
 /** Where an outbox was last relayed, and for whom. */
@@ -48,8 +50,13 @@ export const isSameDatabase = (origin: Origin, here: DatabaseIdentity): boolean 
 export const isSameServer = (origin: Origin, here: DatabaseIdentity): boolean =>
   hasSameIds(origin, here) && origin.started_at === here.started_at;
 
+/** Whether the tables of version 6 have stayed and got the rows of another outbox. */
+export const wasLoaded = (origin: Origin, here: DatabaseIdentity): boolean =>
+  isSameDatabase(origin, here) && (here.ids ?? 0) > (origin.ids ?? Infinity);
+
 /** Why the claim looks like that of a copy to this service. Null: the service may continue it. */
 export function whyCopy(origin: Origin, here: DatabaseIdentity, relayer: Relayer): string | null {
+  if (wasLoaded(origin, here)) return FOREIGN_ROWS;
   const isSameStore = origin.store === relayer.store,
     isSameEnvironment = origin.environment === relayer.environment;
   const mayContinue = isSameStore

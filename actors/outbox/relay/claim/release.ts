@@ -11,6 +11,7 @@ import {
   isSameServer,
   isWrittenInCopy,
   type Origin,
+  wasLoaded,
 } from "./origin.ts";
 
 export interface Contents {
@@ -87,7 +88,7 @@ async function survey(connection: Connection, address: string): Promise<Survey> 
   const here = await readDatabaseIdentity(connection, address), stamps = await readStamps(connection, here);
   const copiedFrom = origin === null || isSameDatabase(origin, here) ? null : origin.address;
   const loaded = stamps.filter((stamp) => !isOwn(stamp, origin, here));
-  const kind = copiedFrom !== null || loaded.length > 0
+  const kind = copiedFrom !== null || loaded.length > 0 || origin !== null && wasLoaded(origin, here)
     ? "copy"
     : origin === null || isSameServer(origin, here)
     ? "original"
@@ -97,7 +98,7 @@ async function survey(connection: Connection, address: string): Promise<Survey> 
     ? stamps.filter((stamp) => !isWrittenInCopy(stamp, origin!, here))
     : loaded;
   // Without stamps, no row of a copy is known as its own.
-  const foreign = isClaimForeign && here.stamp === undefined ? ALL : stamped(foreignStamps);
+  const foreign = kind !== "original" && here.stamp === undefined ? ALL : stamped(foreignStamps);
   return { kind, copiedFrom, here, stamps, foreignStamps, foreign };
 }
 

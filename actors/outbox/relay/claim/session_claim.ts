@@ -1,7 +1,7 @@
 /** Keeps a relay's session from taking the events of another service or database, and records the origin of its own. */
 import type { Connection } from "../../../../lib/postgres/connection.ts";
 import { CopiedOutbox, OtherService } from "../../../../lib/postgres/faults.ts";
-import { asciiJson, type TurnRow } from "../statements.ts";
+import { asciiJson, COUNT_IDS, type StampSource, type TurnRow } from "../statements.ts";
 import { type Claim, parseClaim, readDatabaseIdentity, readStamps } from "./claim.ts";
 import {
   type DatabaseIdentity,
@@ -27,7 +27,7 @@ const INSERT = "insert into pylota.service (id) values ($1) on conflict (is_only
 
 /** A relay has no grant to update the row. Nothing changes if the claim was released meanwhile. */
 const RECORD = `with old as (delete from pylota.service where id = $1 returning id)
-  insert into pylota.service (id, origin) select id, $2 from old`;
+  insert into pylota.service (id, origin, ids) select id, $2, $3 from old`;
 
 /** The address is not among them, because relays may reach one server at different addresses. */
 const RECORDED_FIELDS = [
@@ -38,6 +38,7 @@ const RECORDED_FIELDS = [
   "started_at",
   "stamp",
   "foreign",
+  "ids",
 ] as const;
 
 export class SessionClaim {
@@ -56,24 +57,27 @@ export class SessionClaim {
     this.#relayer = await this.source?.relayer() ?? null;
   }
 
-  /** Whether the tables have the column `stamp`, as of the last successful check. */
-  get hasStamps(): boolean {
-    return this.#origin?.stamp !== undefined;
+  /** As of the last successful check. */
+  get stampSource(): StampSource {
+    const { stamp, ids = null } = this.#origin ?? {};
+    return stamp !== undefined ? "column" : ids !== null ? "ids" : "none";
   }
 
   /** Whether all these stamps are known as the outbox's own. If not, the next `check` looks at every row. */
   owns(stamps: readonly (string | null | undefined)[]): boolean {
-    const origin = this.#origin;
-    if (stamps.every((stamp) => !stamp || stamp === origin?.stamp || origin?.adopted?.includes(stamp))) {
-      return true;
-    }
+    const origin = this.#origin, current = origin?.stamp ?? `${origin?.ids}`;
+    if (stamps.every((stamp) => !stamp || stamp === current || origin?.adopted?.includes(stamp))) return true;
     this.#checked = "";
     return false;
   }
 
   /** Outside a turn: finds foreign rows that no turn would read, and leaves them to the next `check`. */
   async scan(): Promise<void> {
-    if (this.#origin !== null) this.owns(await readStamps(this.connection, this.#origin));
+    const { connection, stampSource } = this;
+    if (stampSource === "column") this.owns(await readStamps(connection, this.#origin!));
+    if (stampSource === "ids") {
+      this.owns((await connection.rows(`select ${COUNT_IDS}`)).map(({ count }) => count));
+    }
   }
 
   /** For a relay that has not got the turn. @throws CopiedOutbox, OtherService */
@@ -122,7 +126,8 @@ export class SessionClaim {
   async #record(origin: Origin | null, now: Origin): Promise<boolean> {
     const summary = (of: Origin): string => JSON.stringify(RECORDED_FIELDS.map((field) => of[field]));
     const isDue = origin === null || summary(now) !== this.#recorded && summary(now) !== summary(origin);
-    if (isDue) await this.connection.rows(RECORD, [this.service, asciiJson(now)]);
+    const { ids, ...rest } = now;
+    if (isDue) await this.connection.rows(RECORD, [this.service, asciiJson(rest), ids?.toString() ?? null]);
     this.#recorded = summary(now);
     return isDue;
   }

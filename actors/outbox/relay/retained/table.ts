@@ -120,7 +120,7 @@ export class RetainedTable {
 
   constructor(
     readonly query: Query,
-    readonly claim: Pick<SessionClaim, "service" | "hasStamps" | "owns">,
+    readonly claim: Pick<SessionClaim, "service" | "stampSource" | "owns">,
     readonly clocks: RetentionClocks,
   ) {}
 
@@ -150,7 +150,7 @@ export class RetainedTable {
    */
   async requeue(surviving: readonly string[], deletedTenants: readonly string[]): Promise<number | null> {
     const oldest = ulidFloor(this.clocks.now() - MAX_RETAINED_MS);
-    const [row] = await this.query(REQUEUE(this.claim.hasStamps), [
+    const [row] = await this.query(REQUEUE[this.claim.stampSource], [
       arrayOf(surviving),
       arrayOf(deletedTenants),
       this.claim.service,
@@ -167,7 +167,7 @@ export class RetainedTable {
       { relayed_at = "-infinity", receipt = "" } = ages.newestOlderThan(ageMs) ?? {};
     // The database's clock may have been wrong from the start, so it never ends the long retention of unconfirmed events.
     const latest = isConfirmed ? ages.steadyNow : -Infinity;
-    const [row] = await this.query(EXPIRE(this.claim.hasStamps), [
+    const [row] = await this.query(EXPIRE[this.claim.stampSource], [
       this.#floor,
       `${ageMs}`,
       `${latest}`,
@@ -182,7 +182,7 @@ export class RetainedTable {
 
   /** @returns null as `requeue` does */
   async withdraw({ tenants, events }: Withdrawn, before: string): Promise<{ next: string | null } | null> {
-    const [row] = await this.query(WITHDRAW(this.claim.hasStamps), [
+    const [row] = await this.query(WITHDRAW[this.claim.stampSource], [
       this.#floor,
       before,
       this.claim.service,

@@ -334,6 +334,60 @@ Deno.test(
 );
 
 Deno.test(
+  "outbox copies: a running relay notices a dump that is loaded into version 6, and so does the upgrade",
+  postgres,
+  outbox(async (w) => {
+    const sql = await releasedSql(lastRelease([])), shop = await production(w, sql);
+    const rows = await dump(
+      shop,
+      "--data-only",
+      "--disable-triggers",
+      "--exclude-table=pylota.(service|places)",
+    );
+    const clocks = { ages: new RetainedAges(postgresPorts.clock), now: postgresPorts.now };
+    const inTurn = (queue, work) => queue.take("none").then(work);
+    const cases = {
+      turn: (_, load) => load(),
+      state: (queue, load) => load().then(() => queue.state()),
+      expiry: (queue, load) => load().then(() => inTurn(queue, () => queue.expire(0, true))),
+      async extension(queue, load) {
+        await inTurn(queue, () => queue.extend());
+        await load();
+        assert.equal(await queue.takeNew(10), null);
+        await queue.leave();
+      },
+    };
+    for (const [name, meet] of Object.entries(cases)) {
+      const url = await restored(w.server, name, sql), session = await w.open(url);
+      const source = { address: shownAddress(url), relayer: async () => STAGING };
+      const queue = await Queue.over(session, STAGING.service, clocks, source);
+      await inTurn(queue, () => queue.leave());
+      await meet(queue, () => psql(url, `${rows} select setval('pylota.places', 100);`));
+      const found = await queue.take(name === "state" ? "none" : "next").catch(pgFaultOf);
+      assert.equal(found, "looks_like_copy", name);
+      session.close();
+      if (name === "turn") await psql(url, installSql({}));
+      assert.equal(await firstTurn(w, url, STAGING), "looks_like_copy", name);
+      assert.equal(await psql(url, COPIES), "0", name);
+      assert.equal(await refusal(url, "--yes"), "choice_needed", name);
+      assert.equal((await release(url, "--discard")).discarded, 1, name);
+      assert.equal(await firstTurn(w, url, STAGING), 0, name);
+    }
+
+    // A move brings both ids, as logical replication does, and resumes also where they cannot be read.
+    const whole = await dump(shop), grants = sql.match(/(?<=^--.*)grant .* to relay;$/gm).join("");
+    const moved = await restored(
+      w.server,
+      "moved",
+      `${whole} insert into pylota.ids values (gen_random_uuid());`,
+    );
+    assert.equal(await firstTurn(w, moved, PRODUCTION), 1);
+    await psql(moved, `create role relay login; ${grants} revoke select on pylota.ids from public;`);
+    assert.equal(await firstTurn(w, w.server.url("moved", "relay"), PRODUCTION), 1);
+  }),
+);
+
+Deno.test(
   "outbox copies: a move without privileges resumes with the documented grants, also where the cluster's id is hidden",
   postgres,
   outbox(async (w) => {
