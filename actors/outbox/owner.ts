@@ -165,7 +165,7 @@ const REPLICATION_LAG_MS = 2 * MINUTE_MS;
 /** Past these a turn takes no further command, so that the last one still fits its commit. */
 const TURN_MUTATIONS = MAX_MUTATIONS_PER_COMMIT / 4;
 const TURN_BYTES = 200_000;
-const NO_FLOOR: Numbering = { floor: 0, check: null };
+const NO_FLOOR: Numbering = { floor: () => 0, check: null };
 
 interface Waiting {
   command(tx: Tx): unknown;
@@ -283,7 +283,7 @@ export function makeOwners(deps: OwnerDeps): Owners {
         const numbering = liveState && isNumbered(actor.owner)
           ? liveState.numbering ?? await liveState.refresh()
           : NO_FLOOR;
-        const turn = await startTurn(actor, known, numbering.floor);
+        const turn = await startTurn(actor, known, numbering.floor());
         const results: (() => void)[] = [];
         do {
           const waiting = actor.waiting.shift()!;

@@ -1,7 +1,8 @@
 /** The source's side of a transfer: freeze the store, read its pages, thaw it. Each call may be repeated. */
 import * as z from "zod";
 import { invalidState } from "../../lib/errors.ts";
-import { promoted, withHold } from "../../lib/store/live/hold.ts";
+import { withHold } from "../../lib/store/live/hold.ts";
+import { withRaisedFloor } from "../../lib/store/live/sequence_floor.ts";
 import { NO_VERSION, type SchemaRow, type StoreSchema } from "../../lib/store/rows/store.ts";
 import { SchemaTooNewError } from "../../lib/store/versions/schema.ts";
 import { cursor, type Page } from "../../lib/store/transfer/page.ts";
@@ -49,7 +50,8 @@ export async function thaw(d: TransferDeps): Promise<void> {
   const state = await readState(d), { transfer } = state.row;
   if (state.row.unfinished) throw importUnfinished("thaw");
   if (transfer === undefined) return;
-  const { schema } = transfer, next = schema.hold?.reason === "moved" ? promoted(schema, d.now()) : schema;
+  const { hold, ...unheld } = transfer.schema;
+  const next = hold?.reason === "moved" ? withRaisedFloor(unheld, d.now()) : transfer.schema;
   await commitState(audited(d, "store.thawed", transfer.id), state, next);
 }
 

@@ -1,6 +1,8 @@
 /** The hold of a store that may not be the live one (H1): how it begins and ends, and what people are told. Pure. */
 import { ApiError } from "../../errors.ts";
 import { schemaOfRows, type SchemaRow, type StoredHold, type StoreSchema } from "../rows/store.ts";
+import { FORMAT_11 } from "../versions/formats.ts";
+import { raisedTo } from "../versions/schema.ts";
 import { raisedFloor } from "./sequence_floor.ts";
 
 /** The hold for another environment is not stored, so a process with a wrong name cannot stop the others. */
@@ -12,9 +14,9 @@ export function withHold(row: SchemaRow, hold: StoredHold): SchemaRow {
   return row.transfer === undefined ? held : { ...row, transfer: { ...row.transfer, schema: held } };
 }
 
-/** @param now Unix ms */
+/** For a migrated store on which no instance delivers. @param now Unix ms */
 export function promoted({ hold: _, ...schema }: StoreSchema, now: number): StoreSchema {
-  return { ...schema, sequence_floor: raisedFloor(schema, now) };
+  return { ...raisedTo(schema, FORMAT_11, now), sequence_floor: raisedFloor(schema, now) };
 }
 
 const CAUSES: Readonly<Record<StoredHold["reason"], string>> = {

@@ -10,10 +10,12 @@ import { isDeepStrictEqual } from "node:util";
 import { CONFLICT, retryOnConflict } from "../commit/change.ts";
 import type { Check, Kv, KvEntryMaybe, Server } from "../kv.ts";
 import { type SchemaRow, storeKeys } from "../rows/store.ts";
+import { FORMAT_11 } from "../versions/formats.ts";
+import { raisedTo } from "../versions/schema.ts";
 import type { Hold } from "./hold.ts";
 import { lastActivityOf, lastHeartbeatOf } from "./last_activity.ts";
 import { holdOf, judgeDatabase, type Verdict } from "./recognise.ts";
-import { floorOf, raisedFloor } from "./sequence_floor.ts";
+import { floorOf, withRaisedFloor } from "./sequence_floor.ts";
 
 export interface LiveStateDeps {
   kv: Kv;
@@ -26,7 +28,8 @@ export interface LiveStateDeps {
 }
 
 export interface Numbering {
-  floor: number;
+  /** A postponed floor begins to count without a change of the row. */
+  floor(): number;
   /** For each commit that gives out a number. It fails after a failover. Null: the store has none. */
   check: Check | null;
 }
@@ -107,7 +110,9 @@ export class LiveState {
     this.#compared = server;
     this.#coveredLosses = losses;
     if (!this.#isCurrent) return CONFLICT;
-    return this.numbering = { floor: this.#floor, check: kv.onFailover ? check : null };
+    const floor = (): number =>
+      row?.postponed_floor ? Math.max(this.#floor, floorOf(row, now(), false)) : this.#floor;
+    return this.numbering = { floor, check: kv.onFailover ? check : null };
   }
 
   async #judge({ database }: SchemaRow, server: Server | undefined, losses: number): Promise<Verdict> {
@@ -124,14 +129,15 @@ export class LiveState {
 
   /** The row with the verdict and the present surroundings. */
   async #recorded(row: SchemaRow, server: Server | undefined, verdict: Verdict): Promise<SchemaRow> {
-    const { kv, now, environment } = this.d, next = { ...row };
+    const { kv, now, environment } = this.d;
+    const next: SchemaRow = verdict === "failover" ? withRaisedFloor(row, now()) : { ...row };
     if (server !== undefined) next.database = server.identity;
-    if (verdict === "failover") next.sequence_floor = raisedFloor(row, now());
-    else if (verdict !== "same") next.hold ??= { reason: verdict };
+    if (verdict !== "same" && verdict !== "failover") next.hold ??= { reason: verdict };
     if (next.hold && next.hold.as_of === undefined) {
       next.hold = { ...next.hold, as_of: await lastActivityOf(kv) };
     }
     if (holdOf(next, environment) === null) next.environment = environment;
-    return next;
+    // An earlier release knows no hold, and would deliver.
+    return next.hold ? raisedTo(next, FORMAT_11, now()) : next;
   }
 }

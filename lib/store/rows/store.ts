@@ -32,10 +32,11 @@ export const storeSchema = z.object({
   raised_at: ms.optional(),
   /** When the store reached each of its earlier versions. 0: it was created in that version. */
   reached_at: z.record(z.string(), ms).optional(),
-  // `live/live_state.ts` explains these four.
+  // `live/live_state.ts` explains these five.
   environment: z.string().optional(),
   database: databaseIdentity.optional(),
   sequence_floor: z.int().nonnegative().optional(),
+  postponed_floor: z.int().nonnegative().optional(),
   hold: storedHold.optional(),
   /** A promotion has repeated the old store's changes up to this time. An export that goes on keeps their entries. */
   repeated_until: ms.optional(),

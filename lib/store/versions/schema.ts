@@ -90,6 +90,13 @@ export function writableVersion(row: SchemaRow, now: number): number {
   return now < raised_at + SETTLED_AFTER_MS && now > raised_at - DAY_MS ? version - 1 : version;
 }
 
+/** The row of a store that has at least the version `next`. @param now Unix ms */
+export function raisedTo(row: SchemaRow, next: number, now: number): SchemaRow {
+  const { version, raised_at = 0, reached_at } = row;
+  if (version >= next) return row;
+  return { ...row, version: next, raised_at: now, reached_at: { ...reached_at, [version]: raised_at } };
+}
+
 /** When the store reached `version`, Unix ms, or else its present one. 0: it never had an earlier version. */
 export function reachedAt(
   { reached_at: earlier = {}, raised_at: latest = 0 }: SchemaRow,
@@ -247,13 +254,7 @@ export class Schema {
     const heartbeats = await instanceHeartbeats(this.d.kv);
     if (heartbeats.some(({ value: { store_version = 0 } }) => store_version < next.version)) return;
     if (this.#inTransfer) return; // the row must keep saying so
-    const { version, raised_at = 0, reached_at } = this.#row;
-    const raised: SchemaRow = {
-      ...this.#row,
-      version: next.version,
-      raised_at: this.d.now(),
-      reached_at: { ...reached_at, [version]: raised_at },
-    };
+    const raised = raisedTo(this.#row, next.version, this.d.now());
     const { ok } = await this.d.kv.atomic().check(this.check()).set(storeKeys.schema(), raised).commit();
     await this.refresh();
     if (!ok) return CONFLICT;
