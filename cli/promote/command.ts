@@ -3,8 +3,10 @@ import { netChanges } from "../../actors/promotion/later_changes.ts";
 import type { LaterChange, Standing } from "../../actors/promotion/protocol.ts";
 import { onOneLine } from "../../clients/cli/text.js";
 import { mintKey } from "../../lib/api_key_text.ts";
+import type { TenantId } from "../../lib/ids.ts";
 import { iso } from "../../lib/instants.ts";
 import { SECOND_MS } from "../../lib/limits.ts";
+import { shownAddress } from "../../lib/postgres/address.ts";
 import { pause } from "../../lib/runtime/waits.ts";
 import { readSettings } from "../../lib/settings/config.ts";
 import { type Command, CommandLineError, type Line, Refused } from "../command.ts";
@@ -16,10 +18,15 @@ import { holdStore, mustBeStopped, type Place, shownStore } from "../transfer/pl
 import { serviceClient, serviceUrlIn } from "../transfer/service_client.ts";
 import { readAuditFiles } from "./audit_file.ts";
 import { PromotionClient, withLocalService } from "./client.ts";
-import { doubtsOfGoingLive, doubtsOfStaging } from "./doubts.ts";
+import { doubtsOfGoingLive, doubtsOfOutboxes, doubtsOfStaging } from "./doubts.ts";
 import { type Found, laterInExport, laterInStore } from "./later_changes.ts";
 import { withOldStore } from "./old_store.ts";
-import { type HashOfOwner, withdrawalsOfEntries, withdrawalsOfStore } from "./outbox_copies.ts";
+import {
+  type HashOfOwner,
+  selectsCopies,
+  withdrawalsOfEntries,
+  withdrawalsOfStore,
+} from "./outbox_copies.ts";
 import { outboxGaps } from "./outbox_gaps.ts";
 import { changeLines, gapLine, type Repeated, standingLines, waitingLine } from "./report.ts";
 
@@ -99,7 +106,14 @@ async function promote(line: Line, target: Target, sources: Sources): Promise<vo
   const isStaging = line.has("staging"), { client } = target, { old } = sources;
   const standing = await stillStanding(line, client), source = await laterChanges(client, sources);
   const about = standingLines(standing, source);
-  const doubts = isStaging ? doubtsOfStaging(standing) : doubtsOfGoingLive(standing, source);
+  const later = source?.changes.filter(({ at }) => at > standing.repeated_until) ?? [];
+  const named = target.outboxes?.urls.map((url) => shownAddress(url)) ?? [];
+  const unread = old === null && later.some(selectsCopies)
+    ? standing.outboxes.filter((name) => !named.includes(name))
+    : [];
+  const doubts = isStaging
+    ? doubtsOfStaging(standing)
+    : [...doubtsOfGoingLive(standing, source), ...doubtsOfOutboxes(unread)];
   if (old !== null && !isStaging) await mustBeStopped(old, "promote");
   if (doubts.length > 0) {
     await confirm(
@@ -108,8 +122,7 @@ async function promote(line: Line, target: Target, sources: Sources): Promise<vo
     );
   }
 
-  const later = source?.changes.filter(({ at }) => at > standing.repeated_until) ?? [],
-    changes: Repeated[] = [];
+  const changes: Repeated[] = [];
   if (!isStaging) await withdrawCopies(line, target, old, later, standing);
   for await (const { at, action, subject, result, note } of client.repeat(netChanges(later))) {
     // The notes say how to reach a customer again.
@@ -152,10 +165,13 @@ async function withdrawCopies(
   line: Line,
   { client, outboxes }: Target,
   old: Place | null,
-  entries: readonly LaterChange[],
+  later: readonly LaterChange[],
   { as_of }: Standing,
 ): Promise<void> {
   if (old !== null) return await client.withdraw(await withdrawalsOfStore(old.kv));
+  const entries = later.filter(selectsCopies);
+  const deleted = later.filter(({ action }) => action === "tenant.deleted");
+  await client.withdraw({ tenants: deleted.map(({ subject }) => subject as TenantId), events: [] });
   if (outboxes === null || entries.length === 0) return;
   for (const url of outboxes.urls) {
     const found = await withdrawalsOfEntries(line, url, { ...outboxes, entries, since: as_of ?? 0 }).catch(

@@ -21,6 +21,13 @@ export const doubtsOfStaging = ({ hold }: Standing): string[] =>
     ]
     : [];
 
+/** @param unread the names of the store's outboxes whose copies the command cannot look at */
+export const doubtsOfOutboxes = (unread: readonly string[]): string[] =>
+  unread.map((name) =>
+    `If the relay of the outbox at ${name} was stopped, it may send events again that were erased or cancelled since. ` +
+    "To prevent that, use --from, or run the command with the service's settings and that database in PM_OUTBOX."
+  );
+
 export function doubtsOfGoingLive(
   { hold, environment, last_entry_at }: Standing,
   source: Source | null,

@@ -40,7 +40,11 @@ export async function withdrawalsOfStore(old: Kv): Promise<Withdrawals> {
   return all;
 }
 
-/** @param since up to when the store has the events, Unix ms @throws Refused if the outbox cannot be read */
+/**
+ * @param entries those that `selectsCopies`
+ * @param since up to when the store has the events, Unix ms
+ * @throws Refused if the outbox cannot be read
+ */
 export async function withdrawalsOfEntries(
   line: Line,
   url: string,
@@ -70,6 +74,10 @@ export async function withdrawalsOfEntries(
   };
 }
 
+/** Whether only the copies themselves tell which of them the change is about. */
+export const selectsCopies = ({ action }: LaterChange): boolean =>
+  /^((owner\.payloads|event\.payload)_erased|webhook\.(deliveries_cancelled|event_skipped))$/.test(action);
+
 /**
  * The id of an emitted event begins with the time of its emission.
  * @param withdrawnTimes those of blank copies, whose neighbours of the same millisecond stay
@@ -82,16 +90,13 @@ function selectorOf(
   const { action, subject, tenant_id, at } = entry;
   const isBefore = (copy: Copy): boolean =>
     (tenant_id ?? copy.tenant_id) === copy.tenant_id && Number(copy.relayed_at) <= at;
-  if (action === "tenant.deleted") return (copy) => copy.tenant_id === subject;
   if (action === "owner.payloads_erased") {
     return (copy) =>
       isBefore(copy) && hashOfOwner(copy.tenant_id, copy.owner) === valueOf(entry, "owner_hash");
   }
   const selection = action === "event.payload_erased"
     ? { event_ids: [subject] }
-    : /^webhook\.(deliveries_cancelled|event_skipped)$/.test(action)
-    ? selectionOfChanges(entry.changes)
-    : null;
+    : selectionOfChanges(entry.changes);
   if (selection === null) return () => false;
   const { event_ids, types = ["*"], since = 0, until = Infinity } = selection;
   const times = event_ids &&

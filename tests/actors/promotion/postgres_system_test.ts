@@ -183,22 +183,33 @@ for (const option of ["--from", "--audit"]) {
       await using site = await Site.open({ PM_OUTBOX });
       const { path } = await site.endpoint("a");
       await site.ok("PATCH", path, { paused: true });
+      await eventually(
+        "the relay has reported",
+        async () => (await site.ok("GET", "/outboxes")).data.length > 0,
+      );
       await site.backUp();
+      await site.ok("PUT", "/tenants/later", {});
+      await psql(PM_OUTBOX, `select pylota.emit('later', 'any', 'order.paid', '{"n":"of-tenant"}')`);
       const names = ["erased", "of-owner", "cancelled", "kept"];
       for (const n of names) {
         await psql(PM_OUTBOX, `select pylota.emit('shop', '${n}', 'order.paid', '{"n":"${n}"}', '${n}')`);
       }
       await eventually(
         "all are relayed",
-        async () => await psql(PM_OUTBOX, "select count(*) from pylota.relayed") === "4",
+        async () => await psql(PM_OUTBOX, "select count(*) from pylota.relayed") === "5",
       );
 
       await site.stopSending();
+      await site.ok("DELETE", "/tenants/later");
       await site.ok("DELETE", "/events/erased/payload");
       await site.ok("POST", "/tenants/shop/payload-erasures", { owner_id: "of-owner" });
       await site.ok("POST", `${path}/cancellations`, { event_ids: ["cancelled"] });
       const source = option === "--from" ? site.path("live") : await site.exportAudit();
       await site.running.stop();
+      if (option === "--audit") {
+        const { error } = await site.promote([option, source]);
+        assert.match(error, /confirmation.* outbox at 127\.0\.0\.1:\d+\/postgres .* in PM_OUTBOX/);
+      }
       assert.equal((await site.promote([option, source], { PM_OUTBOX })).error, undefined);
 
       await site.start("copy", { PM_OUTBOX });
@@ -208,6 +219,7 @@ for (const option of ["--from", "--audit"]) {
         (await site.ok("GET", "/events?type=order.paid")).data.map(({ event_id }: Json) => event_id),
         ["kept"],
       );
+      assert.equal(await psql(PM_OUTBOX, "select count(*) from pylota.outbox"), "0");
     },
   );
 }
