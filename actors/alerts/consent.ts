@@ -1,8 +1,10 @@
 /** What the owner of an address does through the links in its e-mails: confirm, and unsubscribe. */
 import type { AlertRecipient } from "../../lib/store/rows/alerts.ts";
+import type { ScopeName } from "../../lib/store/rows/tenants.ts";
 import { declineWrite } from "./confirmations.ts";
 import { CONFIRMATION_LINK_MS } from "./content.ts";
 import { type AlertDeps, entriesOfAddress, updateAddress } from "./lists.ts";
+import { unsubscriptionAudit } from "./recipients.ts";
 import type { TokenClaims } from "./tokens.ts";
 
 /** The address of a link, and its most active status in the link's scope. Null: it is on no list. */
@@ -37,10 +39,15 @@ export async function unsubscribeAddress(d: AlertDeps, claims: TokenClaims): Pro
   if (status === "pending") {
     await d.committer.commit({ checks: [], writes: [declineWrite(d, scope, mailbox)] });
   }
-  await updateAddress(
+  await endSubscriptions(d, scope, to);
+}
+
+/** Each list's change is audited, so that a promotion can repeat it. @param to from `addressKey` */
+export const endSubscriptions = (d: AlertDeps, scope: ScopeName, to: string): Promise<void> =>
+  updateAddress(
     d,
     scope,
     to,
     (old) => old.status === "unsubscribed" ? null : { status: "unsubscribed" },
+    (target, recipient) => unsubscriptionAudit(d, target, recipient),
   );
-}

@@ -53,23 +53,28 @@ export async function entriesOfAddress(
 /**
  * Changes every entry of an address in a scope.
  * @param patchOf null for an entry that needs no change, which must hold for one that it has changed
+ * @param writesOf what else the commit of an entry's change holds
  */
 export async function updateAddress(
   d: AlertDeps,
   scope: ScopeName,
   to: string,
   patchOf: (recipient: AlertRecipient) => Partial<AlertRecipient> | null,
+  writesOf?: (target: AlertTarget, recipient: AlertRecipient) => Promise<Write[]>,
 ): Promise<void> {
   await retryOnConflict(async () => {
     const stale = (await entriesOfAddress(d, scope, to)).filter(({ recipient }) =>
       patchOf(recipient) !== null
     );
     if (stale.length === 0) return;
-    for (const { list, recipient: { id } } of stale) {
+    for (const { list, recipient } of stale) {
+      const { id } = recipient,
+        also = await writesOf?.({ scope, subject: list[2] as AlertSubject }, recipient);
       await change(d.committer, `alerts ${scope}`, async () => {
         const found = await d.kv.get(list);
         const changed = (found.value ?? []).map((one) => one.id === id ? { ...one, ...patchOf(one) } : one);
-        return { unit: { checks: [found], writes: [listWrite(list, changed)] }, result: undefined };
+        const writes = [listWrite(list, changed), ...also ?? []];
+        return { unit: { checks: [found], writes }, result: undefined };
       });
     }
     return CONFLICT; // an entry that is added meanwhile copies the status of an old one

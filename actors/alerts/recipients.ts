@@ -5,7 +5,7 @@ import type { EndpointId, Id, TenantId } from "../../lib/ids.ts";
 import { HOUR_MS } from "../../lib/limits.ts";
 import { change } from "../../lib/store/commit/change.ts";
 import type { Unit } from "../../lib/store/commit/committer.ts";
-import type { Check } from "../../lib/store/kv.ts";
+import type { Check, Write } from "../../lib/store/kv.ts";
 import { alertKeys, type AlertRecipient } from "../../lib/store/rows/alerts.ts";
 import type { FieldChange } from "../../lib/store/rows/audit.ts";
 import { endpointKeys } from "../../lib/store/rows/endpoints.ts";
@@ -197,6 +197,21 @@ function editList(
     };
     return { unit, result: undefined };
   });
+}
+
+/** There is no entry for a list whose tenant is being deleted. */
+export async function unsubscriptionAudit(
+  d: AlertDeps,
+  target: AlertTarget,
+  recipient: AlertRecipient,
+): Promise<Write[]> {
+  const owners = await readSubject(d, target).catch((error) =>
+    error instanceof ApiError && error.status === 404 ? null : Promise.reject(error)
+  );
+  if (owners === null) return [];
+  const about = { subject: target.subject, tenant: owners.tenant, partner: owners.partner };
+  const changes = listChanges([recipient], []);
+  return auditWrites(d, { action: "alert_recipient.unsubscribed", by: "service", ...about, changes });
 }
 
 export const maskedAddress = (address: string): string => address.replace(/^(.{0,2}).+@/u, "$1***@");

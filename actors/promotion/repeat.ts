@@ -4,6 +4,7 @@ import { ApiError, invalidState, notFound } from "../../lib/errors.ts";
 import type { EndpointId, Id, PartnerId, SourceId, TenantId } from "../../lib/ids.ts";
 import { keysOfIds } from "../../lib/store/events/event_ids.ts";
 import type { Write } from "../../lib/store/kv.ts";
+import type { AlertRecipient } from "../../lib/store/rows/alerts.ts";
 import { attemptKeys } from "../../lib/store/rows/attempts.ts";
 import { endpointKeys, scopeOfEndpoint } from "../../lib/store/rows/endpoints.ts";
 import { scopeName, type TenantRow } from "../../lib/store/rows/tenants.ts";
@@ -11,7 +12,10 @@ import { deleteEndpoint, live, partnerOfEndpoint, updateEndpoint } from "../acco
 import { revokeKey } from "../accounts/keys/api_keys.ts";
 import { deleteSource } from "../accounts/sources/sources.ts";
 import { tenantOf, updatePartner } from "../accounts/tenants/tenancy.ts";
+import { endSubscriptions } from "../alerts/consent.ts";
+import type { AlertTarget } from "../alerts/lists.ts";
 import { listRecipients, maskedAddress, removeRecipient } from "../alerts/recipients.ts";
+import { addressKey } from "../alerts/tokens.ts";
 import { auditWrites } from "../audit/write.ts";
 import { auditedParts, choiceOf, selectionOfChanges } from "../delivery/cancel/audited_selection.ts";
 import { type ErasureRequest, requestErasure } from "../mail/erasure/requests.ts";
@@ -48,7 +52,14 @@ const REPEATS: Readonly<Record<string, Repeat>> = {
   "source.url_rotated": repeatSourceRotation,
   "source.updated": async (d, entry) =>
     changesSourceSecrets(entry) ? await repeatSourceRotation(d, entry) : NOT_REPEATED,
-  "alert_recipient.removed": repeatRecipientRemoval,
+  "alert_recipient.removed": async (d, entry) => {
+    const { target, recipient } = await recipientOf(d, entry);
+    await removeRecipient(d, target, recipient.id, null);
+  },
+  "alert_recipient.unsubscribed": async (d, entry) => {
+    const { target, recipient } = await recipientOf(d, entry);
+    await endSubscriptions(d, target.scope, addressKey(d.hashKey, recipient.address));
+  },
   "event.payload_erased": repeatEventErasure,
   "owner.payloads_erased": repeatOwnerErasure,
   "delivery.response_erased": repeatResponseErasure,
@@ -129,7 +140,10 @@ export async function endResends(
   }
 }
 
-async function repeatRecipientRemoval(d: PromotionDeps, entry: LaterChange): Promise<void> {
+async function recipientOf(
+  d: PromotionDeps,
+  entry: LaterChange,
+): Promise<{ target: AlertTarget; recipient: AlertRecipient }> {
   const { value: endpoint } = await d.kv.get(endpointKeys.endpoint(entry.subject as EndpointId));
   const scope = endpoint === null ? entry.subject as TenantId : scopeName(scopeOfEndpoint(endpoint));
   const target = { scope, subject: endpoint?.id ?? scope };
@@ -144,7 +158,7 @@ async function repeatRecipientRemoval(d: PromotionDeps, entry: LaterChange): Pro
       "Remove the right one afterwards.",
     );
   }
-  await removeRecipient(d, target, fitting[0]!.id, null);
+  return { target, recipient: fitting[0]! };
 }
 
 async function repeatEventErasure(d: PromotionDeps, entry: LaterChange): Promise<void> {

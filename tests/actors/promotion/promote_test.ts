@@ -1,6 +1,8 @@
 /** `store promote`. tests/docs/restore_system_test.ts has the deletions, erasures and cancellations. */
 import assert from "node:assert/strict";
+import { addressKey, linkPath, mailboxKey, makeToken } from "../../../actors/alerts/tokens.ts";
 import type { Json } from "../../e2e/process/support/api.ts";
+import { freePort } from "../../support/free_port.ts";
 import { eventually } from "../../support/within.ts";
 import { resultsOf, Site } from "./support.ts";
 
@@ -77,6 +79,35 @@ Deno.test("promote: the last state of an endpoint counts, and one that has moved
     true,
     false,
   ], [true, true]]);
+});
+
+Deno.test("promote: a recipient who was removed or has unsubscribed gets no e-mail again", async () => {
+  await using site = await Site.open({
+    PM_SMTP_URL: `smtp://127.0.0.1:${freePort()}`,
+    PM_SMTP_FROM: "alerts@example.com",
+    PM_PUBLIC_URL: "http://127.0.0.1",
+  });
+  const { path, tenant_id: scope } = await site.endpoint("a"), gone = "gone@example.com";
+  const lists = [`${path}/alert-recipients`, "/tenants/shop/alert-recipients"];
+  await site.ok("POST", lists[0]!, { addresses: ["removed@example.com", gone, "stays@example.com"] });
+  await site.ok("POST", lists[1]!, { addresses: [gone] });
+  await site.backUp();
+  await site.ok("DELETE", `${lists[0]}/${(await site.ok("GET", lists[0]!)).data[0].id}`);
+  const hashKey = Uint8Array.fromBase64(site.env.PM_HASH_KEY!);
+  const claims = { scope, to: addressKey(hashKey, gone), mailbox: mailboxKey(hashKey, gone), at: Date.now() };
+  const link = `${linkPath("unsubscribe")}?token=${makeToken(hashKey, "unsubscribe", claims)}`;
+  assert.equal((await site.running.api("POST", link)).status, 200);
+  const audit = await site.exportAudit();
+  await site.running.stop();
+
+  assert.equal((await site.promote(["--audit", audit])).error, undefined);
+  await site.start("copy");
+  const statuses = async (list: string) =>
+    (await site.ok("GET", list)).data.map(({ address, status }: Json) => `${address} ${status}`);
+  assert.deepEqual(await Promise.all(lists.map(statuses)), [
+    [`${gone} unsubscribed`, "stays@example.com pending"],
+    [`${gone} unsubscribed`],
+  ]);
 });
 
 Deno.test("promote: the store stays held without a source that reaches back, or after a change that failed", async () => {

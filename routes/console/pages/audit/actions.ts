@@ -12,6 +12,7 @@ const IRREGULAR = new Map([
   ["alert_recipient.added", "E-mail alert recipient added"],
   ["alert_recipient.confirmation_sent", "E-mail alert confirmation sent again"],
   ["alert_recipient.removed", "E-mail alert recipient removed"],
+  ["alert_recipient.unsubscribed", "E-mail alert recipient unsubscribed"],
   ["owner.payloads_erased", "An owner's payloads erased"],
   ["portal_options.set", "Portal options saved"],
   ["portal_options.removed", "Portal options removed"],
