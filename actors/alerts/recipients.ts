@@ -9,6 +9,7 @@ import type { Check, Write } from "../../lib/store/kv.ts";
 import { alertKeys, type AlertRecipient } from "../../lib/store/rows/alerts.ts";
 import type { FieldChange } from "../../lib/store/rows/audit.ts";
 import { endpointKeys } from "../../lib/store/rows/endpoints.ts";
+import { storeKeys } from "../../lib/store/rows/store.ts";
 import { tenantKeys } from "../../lib/store/rows/tenants.ts";
 import { live, partnerOfEndpoint } from "../accounts/endpoints/endpoints.ts";
 import type { By } from "../audit/actor.ts";
@@ -78,7 +79,7 @@ function withOutcome(first: ApiError, added: string[], not_added: string[]): Api
   return new ApiError(first.code, `${first.message} ${outcome}`, first.fix, details, first.headers);
 }
 
-/** Sends another confirmation e-mail. @throws ApiError 404, 409 for a confirmed address, 429 */
+/** Sends another confirmation e-mail. @throws ApiError 404, 409 for a confirmed address or a staging copy's, 429 */
 export async function resendConfirmation(
   d: RecipientDeps,
   target: AlertTarget,
@@ -93,6 +94,12 @@ export async function resendConfirmation(
       throw invalidState(
         "Cannot send a confirmation e-mail: the address is confirmed.",
         "Nothing is left to do.",
+      );
+    }
+    if (old.requested_at <= ((await d.kv.get(storeKeys.schema())).value?.staging_since ?? -Infinity)) {
+      throw invalidState(
+        "Cannot send a confirmation e-mail: this is a staging copy, and the recipient came with it.",
+        "Add an address of your own.",
       );
     }
     const asked: AlertRecipient = { ...old, status: "pending", requested_at: d.now(), failed_at: null };

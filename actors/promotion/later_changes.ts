@@ -1,9 +1,9 @@
 /** Selects the audit entries that a promotion looks at. Pure. */
 import type { LaterChange } from "./protocol.ts";
 
-/** These have changed nothing, or only sessions and portal links, all of which a promotion ends. */
+/** These have changed nothing that lasts: a promotion ends all sessions and portal links, and relays report again. */
 const WITHOUT_EFFECT =
-  /\.(signed_in|tested|secret_read|headers_read|redelivered|replayed|resent|retried)$|^(portal_link|sign_in|store)\./;
+  /\.(signed_in|tested|secret_read|headers_read|redelivered|replayed|resent|retried)$|^(outbox|portal_link|sign_in|store)\./;
 
 /** The fields of `webhook.updated` that a later entry can set back. */
 const SWITCHES = ["enabled", "paused"];
@@ -13,6 +13,9 @@ export const hasEffect = ({ action }: Pick<LaterChange, "action">): boolean => !
 /** The new value of a field. Undefined: the entry has not changed it. */
 export const valueOf = ({ changes }: LaterChange, name: string): unknown =>
   changes.find(({ field }) => field === name)?.new;
+
+export const addedOutboxes = (entries: readonly LaterChange[]): string[] =>
+  entries.filter(({ action }) => action === "outbox.added").map((entry) => `${valueOf(entry, "name")}`);
 
 /** Oldest first, and without what a later entry has undone or made pointless. */
 export function netChanges(entries: readonly LaterChange[]): LaterChange[] {

@@ -49,7 +49,12 @@ const events = ({ waiting, relayed }: Contents): string =>
   `${waiting} waiting and ${relayed} already relayed events`;
 
 /** Whole sentences about an outbox that is not known to be the original. */
-export function describeCopy({ kind, copiedFrom, foreign }: Inspection): string {
+export function describeCopy(found: Inspection): string {
+  const mixed = " That count includes the events that were emitted here, which version 6 cannot tell apart.";
+  return describeForeign(found) + (found.includesOwn ? mixed : "");
+}
+
+function describeForeign({ kind, copiedFrom, foreign }: Inspection): string {
   if (kind === "restarted") {
     return "No relay has reached this database since its server started, so it may be a snapshot of another. " +
       `It holds ${events(foreign)} from before that.`;

@@ -1,5 +1,5 @@
 /** `pylota-webhooks store promote` makes a held store the live one, or a staging copy. `actors/promotion/` has its steps. */
-import { netChanges } from "../../actors/promotion/later_changes.ts";
+import { addedOutboxes, netChanges } from "../../actors/promotion/later_changes.ts";
 import type { LaterChange, Standing } from "../../actors/promotion/protocol.ts";
 import { onOneLine } from "../../clients/cli/text.js";
 import { mintKey } from "../../lib/api_key_text.ts";
@@ -28,7 +28,7 @@ import {
   withdrawalsOfStore,
 } from "./outbox_copies.ts";
 import { outboxGaps } from "./outbox_gaps.ts";
-import { changeLines, gapLine, type Repeated, standingLines, waitingLine } from "./report.ts";
+import { changeLines, gapLine, RELAYS_NOTE, type Repeated, standingLines, waitingLine } from "./report.ts";
 
 const POLL_MS = SECOND_MS / 4;
 
@@ -107,13 +107,12 @@ async function promote(line: Line, target: Target, sources: Sources): Promise<vo
   const standing = await stillStanding(line, client), source = await laterChanges(client, sources);
   const about = standingLines(standing, source);
   const later = source?.changes.filter(({ at }) => at > standing.repeated_until) ?? [];
+  const outboxes = [...new Set([...standing.outboxes, ...addedOutboxes(later)])];
   const named = target.outboxes?.urls.map((url) => shownAddress(url)) ?? [];
-  const unread = old === null && later.some(selectsCopies)
-    ? standing.outboxes.filter((name) => !named.includes(name))
-    : [];
-  const doubts = isStaging
-    ? doubtsOfStaging(standing)
-    : [...doubtsOfGoingLive(standing, source), ...doubtsOfOutboxes(unread)];
+  const doubts = isStaging ? doubtsOfStaging(standing) : [
+    ...doubtsOfGoingLive(standing, source),
+    ...old === null && later.some(selectsCopies) ? doubtsOfOutboxes(outboxes, named) : [],
+  ];
   if (old !== null && !isStaging) await mustBeStopped(old, "promote");
   if (doubts.length > 0) {
     await confirm(
@@ -137,7 +136,9 @@ async function promote(line: Line, target: Target, sources: Sources): Promise<vo
   }
   const key = isStaging ? mintKey(standing.key_mode, line.host.random).text : undefined;
   const waiting = isStaging ? null : await client.waiting();
-  const gaps = isStaging ? [] : await outboxGaps(line, target.outboxes?.urls ?? [], standing);
+  const gaps = isStaging
+    ? []
+    : await outboxGaps(line, target.outboxes?.urls ?? [], { ...standing, outboxes });
   const repeated_until = later.reduce((newest, { at }) => Math.max(newest, at), standing.repeated_until);
   await client.finish({ staging_key: key, repeated_until });
 
@@ -147,7 +148,11 @@ async function promote(line: Line, target: Target, sources: Sources): Promise<vo
       "All its API keys are revoked. The new key is shown only this once:",
       key!,
     ]
-    : ["It is now the live store. Everybody is signed out, and sequences jump ahead.", waitingLine(waiting)];
+    : [
+      "It is now the live store. Everybody is signed out, and sequences jump ahead.",
+      waitingLine(waiting),
+      ...outboxes.length + named.length > 0 ? [RELAYS_NOTE] : [],
+    ];
   line.answer(
     {
       was_held: standing.hold?.reason ?? null,

@@ -21,11 +21,12 @@ export const doubtsOfStaging = ({ hold }: Standing): string[] =>
     ]
     : [];
 
-/** @param unread the names of the store's outboxes whose copies the command cannot look at */
-export const doubtsOfOutboxes = (unread: readonly string[]): string[] =>
-  unread.map((name) =>
+/** @param known the addresses of the service's outboxes @param named those that the command can read */
+export const doubtsOfOutboxes = (known: readonly string[], named: readonly string[]): string[] =>
+  known.filter((name) => !named.includes(name)).map((name) =>
     `If the relay of the outbox at ${name} was stopped, it may send events again that were erased or cancelled since. ` +
-    "To prevent that, use --from, or run the command with the service's settings and that database in PM_OUTBOX."
+    "To prevent that, use --from, or run the command with the service's settings and that database in PM_OUTBOX" +
+    (named.length === 0 ? "." : `, which now names ${named.join(" and ")}.`)
   );
 
 export function doubtsOfGoingLive(

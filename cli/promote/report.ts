@@ -13,7 +13,7 @@ const MAX_LISTED = 20;
 
 const HEADINGS: Readonly<Record<Outcome["result"], string>> = {
   repeated: "Repeated",
-  absent: "Not needed, because this store lacks their subject",
+  absent: "About something that this store does not have",
   not_repeated: "Not repeated, so make them again if you still want them",
   needs_you: "Repeated as far as possible, and the rest is up to you",
   failed: "Could not be repeated",
@@ -42,9 +42,12 @@ export function waitingLine({ deliveries, endpoints, unrouted_events }: Waiting)
     unrouted_events > 0 && `${counted(unrouted_events, "event")} to the endpoints that want them`,
   ].filter(Boolean);
   return parts.length === 0
-    ? "Nothing waits to be sent."
+    ? "Nothing waits in the store."
     : `It will send up to ${parts.join(", and ")}. Receivers may have some of these already.`;
 }
+
+export const RELAYS_NOTE =
+  "Relays will add what waits in their outboxes, and their copies of lost events, unless those were erased or cancelled.";
 
 export function changeLines(changes: readonly Repeated[]): string[] {
   return Object.entries(HEADINGS).flatMap(([result, heading]) => {

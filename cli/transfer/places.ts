@@ -9,6 +9,7 @@ import type { Kv } from "../../lib/store/kv.ts";
 import { driverIn, type OpenedStore } from "../../lib/store/open_store.ts";
 import { deadAfterOf } from "../../lib/store/rows/jobs.ts";
 import { schemaOfRows, type SchemaRow, storeKeys } from "../../lib/store/rows/store.ts";
+import { FORMAT_11 } from "../../lib/store/versions/formats.ts";
 import { SchemaTooNewError, UnfinishedStoreError } from "../../lib/store/versions/schema.ts";
 import type { Storage } from "../../lib/store/storage.ts";
 import { isUnused } from "../../lib/store/transfer/is_empty.ts";
@@ -100,6 +101,10 @@ export async function holdStore(
   try {
     const row = withHold((await schemaOf(kv))!, { reason, as_of: guardedClock.now() });
     await kv.atomic().set(storeKeys.schema(), row).commit();
+    // A higher version would make them refuse it, but would also say that the store is migrated.
+    if (schemaOfRows(row).version < FORMAT_11) {
+      notice(`${shown} is held, but the earlier release that wrote it ignores that. Do not start it there.`);
+    }
   } catch (error) {
     if (storeFault(error) === null) throw error;
     notice(unwritable);

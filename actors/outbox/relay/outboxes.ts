@@ -15,6 +15,8 @@ import { type Listing, listRows } from "../../../lib/store/listing.ts";
 import { type OutboxIdentity, outboxKeys, type OutboxRow } from "../../../lib/store/rows/outboxes.ts";
 import { storeKeys } from "../../../lib/store/rows/store.ts";
 import { capUtf8 } from "../../../lib/text/text.ts";
+import { changesOf } from "../../audit/changes.ts";
+import { auditWrites } from "../../audit/write.ts";
 import { isForUnknownType } from "../../event_types/catalogue.ts";
 import { ABANDONED_MS, hasMoved } from "./moves.ts";
 
@@ -97,6 +99,13 @@ export function makeOutboxes(
     return before ?? UNSEEN;
   }
 
+  /** A promotion learns from it of an outbox that the backup does not know. */
+  function additionAudit(name: string): Write[] {
+    const about = { tenant: null, partner: null, subject: "platform" };
+    const changes = changesOf(null, { name }, ["name"]);
+    return auditWrites(d, { action: "outbox.added", by: "service", ...about, changes });
+  }
+
   return {
     service: createHmac("sha256", d.hashKey).update("outboxes of this service").digest("hex").slice(
       0,
@@ -144,6 +153,7 @@ export function makeOutboxes(
         checks: [],
         writes: [
           setRow(outboxKeys.outbox(state.name), value),
+          ...before === undefined ? additionAudit(state.name) : [],
           ...left.map(({ name }): Write => ({ op: "delete", key: outboxKeys.outbox(name) })),
         ],
       });

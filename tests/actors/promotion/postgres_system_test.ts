@@ -180,14 +180,17 @@ for (const option of ["--from", "--audit"]) {
     async () => {
       const PM_OUTBOX = (await sharedPostgres()).url();
       await psql(PM_OUTBOX, OUTBOX_SQL);
-      await using site = await Site.open({ PM_OUTBOX });
+      await using site = await Site.open();
       const { path } = await site.endpoint("a");
       await site.ok("PATCH", path, { paused: true });
+      // The backup does not know the outbox.
+      await site.backUp();
+      await site.running.stop();
+      await site.start("live", { PM_OUTBOX });
       await eventually(
         "the relay has reported",
         async () => (await site.ok("GET", "/outboxes")).data.length > 0,
       );
-      await site.backUp();
       await site.ok("PUT", "/tenants/later", {});
       await psql(PM_OUTBOX, `select pylota.emit('later', 'any', 'order.paid', '{"n":"of-tenant"}')`);
       const names = ["erased", "of-owner", "cancelled", "kept"];
@@ -207,8 +210,11 @@ for (const option of ["--from", "--audit"]) {
       const source = option === "--from" ? site.path("live") : await site.exportAudit();
       await site.running.stop();
       if (option === "--audit") {
-        const { error } = await site.promote([option, source]);
-        assert.match(error, /confirmation.* outbox at 127\.0\.0\.1:\d+\/postgres .* in PM_OUTBOX/);
+        const { error } = await site.promote([option, source], { PM_OUTBOX: "postgres://127.0.0.1:1/other" });
+        assert.match(
+          error,
+          /confirmation.* outbox at 127\.0\.0\.1:\d+\/postgres .* in PM_OUTBOX, which now names .*other/,
+        );
       }
       assert.equal((await site.promote([option, source], { PM_OUTBOX })).error, undefined);
 

@@ -81,17 +81,18 @@ Deno.test("promote: the last state of an endpoint counts, and one that has moved
   ], [true, true]]);
 });
 
-Deno.test("promote: a recipient who was removed or has unsubscribed gets no e-mail again", async () => {
-  await using site = await Site.open({
+Deno.test("promote: a recipient who was removed, has unsubscribed, or came with a staging copy, gets no e-mail again", async () => {
+  const mail = {
     PM_SMTP_URL: `smtp://127.0.0.1:${freePort()}`,
     PM_SMTP_FROM: "alerts@example.com",
     PM_PUBLIC_URL: "http://127.0.0.1",
-  });
+  };
+  await using site = await Site.open(mail);
   const { path, tenant_id: scope } = await site.endpoint("a"), gone = "gone@example.com";
   const lists = [`${path}/alert-recipients`, "/tenants/shop/alert-recipients"];
   await site.ok("POST", lists[0]!, { addresses: ["removed@example.com", gone, "stays@example.com"] });
   await site.ok("POST", lists[1]!, { addresses: [gone] });
-  await site.backUp();
+  for (const name of ["copy", "staging"]) await site.backUp(name);
   await site.ok("DELETE", `${lists[0]}/${(await site.ok("GET", lists[0]!)).data[0].id}`);
   const hashKey = Uint8Array.fromBase64(site.env.PM_HASH_KEY!);
   const claims = { scope, to: addressKey(hashKey, gone), mailbox: mailboxKey(hashKey, gone), at: Date.now() };
@@ -108,6 +109,13 @@ Deno.test("promote: a recipient who was removed or has unsubscribed gets no e-ma
     [`${gone} unsubscribed`, "stays@example.com pending"],
     [`${gone} unsubscribed`],
   ]);
+
+  const staging = { ...mail, PM_ENV_NAME: "staging", PM_STORE: site.path("staging") };
+  const { key } = (await site.promote(["--staging"], staging)).result;
+  await site.start("staging", staging);
+  const [{ id, status }] = (await site.ok("GET", lists[0]!, undefined, key)).data;
+  assert.equal(status, "unsubscribed");
+  assert.match((await site.call("POST", `${lists[0]}/${id}/resend`, {}, key)).text, /this is a staging copy/);
 });
 
 Deno.test("promote: the store stays held without a source that reaches back, or after a change that failed", async () => {

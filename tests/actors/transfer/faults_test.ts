@@ -6,6 +6,7 @@ import { contentsOf } from "./rows.ts";
 import {
   FILLED_ROWS,
   filledKey,
+  ignoredHold,
   interruption,
   named,
   ROWS_PER_PAGE,
@@ -58,7 +59,7 @@ Deno.test("transfer: the same command resumes an import, which accepts nothing u
   });
   const { notices, result } = await world.copy(file, counting);
   assert.deepEqual([notices, pages, result.rows], [
-    [named(counting), `Resuming after ${2 * ROWS_PER_PAGE} rows.`],
+    [named(counting), `Resuming after ${2 * ROWS_PER_PAGE} rows.`, ignoredHold(file)],
     2,
     FILLED_ROWS,
   ]);

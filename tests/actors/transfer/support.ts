@@ -171,3 +171,7 @@ export const interruption = (): Response =>
 
 /** The line with which the command names a service that it changes. */
 export const named = (url: string): string => `Service: ${url.replace("api+", "")} (environment: local)`;
+
+/** The notice about a source of version 10, such as a `filledFile`. */
+export const ignoredHold = (file: string): string =>
+  `${file} is held, but the earlier release that wrote it ignores that. Do not start it there.`;

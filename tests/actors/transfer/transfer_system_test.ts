@@ -6,7 +6,7 @@ import { FIRST_KEY, makePlace, spawn, startService } from "../../e2e/process/sup
 import { within } from "../../support/within.ts";
 import { roundTrip } from "./round_trip.ts";
 import { contentsOf } from "./rows.ts";
-import { named, World } from "./support.ts";
+import { ignoredHold, named, World } from "./support.ts";
 
 Deno.test("store copy: a store goes from a file to a service and back unchanged, and its pending deliveries arrive", async () => {
   await using place = await makePlace();
@@ -38,7 +38,11 @@ Deno.test("store copy: after kill -9 of the command and of the target, the same 
   await using _target = await startService(place.env);
   const { code, stdout, stderr } = await pmail(world.env, ...args);
   const notices = stderr.replace(/^\d+ rows \w+\n/gm, ""); // a slow run also prints its progress
-  assert.deepEqual([code, notices, pages], [0, `${named(url)}\nResuming after 1800 rows.\n`, 4]);
+  assert.deepEqual([code, notices, pages], [
+    0,
+    `${named(url)}\nResuming after 1800 rows.\n${ignoredHold(file)}\n`,
+    4,
+  ]);
   assert.match(stdout, /2800 rows.*\nThe service runs on it now/);
   assert.deepEqual((await contentsOf(place.env.PM_STORE!)).rows, (await contentsOf(file)).rows);
   await expecting(200, makeApi(port, FIRST_KEY)("GET", "/v1/tenants"));

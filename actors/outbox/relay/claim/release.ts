@@ -32,17 +32,42 @@ export interface Inspection extends Contents {
   copiedFrom: string | null;
   /** The part of its contents that came from elsewhere, or from before the restart. */
   foreign: Contents;
+  /** `foreign` includes the events that were emitted here, because version 6 cannot tell them apart. */
+  includesOwn: boolean;
 }
 
 /** What becomes of the foreign rows. With `leave` they stay foreign, and `discard_all` also deletes the outbox's own. */
 export type Choice = "leave" | "keep" | "discard" | "discard_all";
 
-/** A condition on the rows of `pylota.outbox` and `pylota.relayed`, with its values. */
-type Rows = [condition: string, values: string[]];
+/** The conditions on the rows of `pylota.outbox` and of `pylota.relayed`, with their values. */
+interface Rows {
+  events: string;
+  copies: string;
+  values: string[];
+}
 
-const ALL: Rows = ["true", []], NONE: Rows = ["false", []];
+const where = (condition: string, ...values: string[]): Rows => ({
+  events: condition,
+  copies: condition,
+  values,
+});
+const ALL = where("true");
 const stamped = (stamps: readonly string[]): Rows =>
-  stamps.length === 0 ? NONE : ["stamp in (select json_array_elements_text($1))", [JSON.stringify(stamps)]];
+  where("stamp in (select json_array_elements_text($1))", JSON.stringify(stamps));
+
+/** How many transactions ago a table's primary key was created. */
+const keyAge = (table: string): string =>
+  `(select age(xmin) from pg_catalog.pg_constraint where conrelid = '${table}'::regclass and contype = 'p')`;
+
+/**
+ * Without stamps, the rows that a restored dump has brought. A restore, also a parallel one, creates a table's key after
+ * it has loaded the rows. If the rows came after the schema, the claim is younger than its key, and this takes all.
+ */
+const RESTORED: Rows = {
+  ...ALL,
+  events: `batch not in (select c.batch from pylota.commits c, pylota.service s
+    where age(s.xmin) >= ${keyAge("pylota.service")} and age(c.xmin) < ${keyAge("pylota.commits")})`,
+};
 
 interface Survey extends Pick<Inspection, "kind" | "copiedFrom"> {
   here: DatabaseIdentity;
@@ -74,10 +99,10 @@ const QUEUE_ORPHANS =
     from pylota.outbox e where position is null and not exists (select from pylota.commits where batch = e.batch)
   ) orphan where o.batch = orphan.batch and o.place = orphan.place`;
 
-async function count(connection: Connection, [condition, values]: Rows): Promise<Contents> {
+async function count(connection: Connection, { events, copies, values }: Rows): Promise<Contents> {
   const [row] = await connection.rows(
-    `select count(*) as waiting, (select count(*) from pylota.relayed where ${condition}) as relayed
-      from pylota.outbox where ${condition}`,
+    `select count(*) as waiting, (select count(*) from pylota.relayed where ${copies}) as relayed
+      from pylota.outbox where ${events}`,
     values,
   );
   return { waiting: Number(row!.waiting), relayed: Number(row!.relayed) };
@@ -97,8 +122,8 @@ async function survey(connection: Connection, address: string): Promise<Survey> 
   const foreignStamps = isClaimForeign
     ? stamps.filter((stamp) => !isWrittenInCopy(stamp, origin!, here))
     : loaded;
-  // Without stamps, no row of a copy is known as its own.
-  const foreign = kind !== "original" && here.stamp === undefined ? ALL : stamped(foreignStamps);
+  const unstamped = kind === "original" ? where("false") : origin!.table === here.table ? ALL : RESTORED;
+  const foreign = here.stamp === undefined ? unstamped : stamped(foreignStamps);
   return { kind, copiedFrom, here, stamps, foreignStamps, foreign };
 }
 
@@ -112,6 +137,7 @@ export async function inspectOutbox(connection: Connection, address: string): Pr
     kind: kind === "restarted" && isHarmless ? "original" : kind,
     copiedFrom,
     foreign,
+    includesOwn: rows === ALL,
   };
 }
 
@@ -129,10 +155,10 @@ export async function releaseOutbox(
   await connection.run(`select pg_catalog.pg_advisory_xact_lock(${LOCKS}, ${TURN})`);
   const { here, stamps, foreignStamps, foreign } = await survey(connection, address);
   if (choice === "discard" || choice === "discard_all") {
-    const [condition, values] = choice === "discard" ? foreign : ALL;
+    const { events, copies, values } = choice === "discard" ? foreign : ALL;
     const [row] = await connection.rows(
-      `with copies as (delete from pylota.relayed where ${condition}),
-        events as (delete from pylota.outbox where ${condition} returning 1) select count(*) as events from events`,
+      `with copies as (delete from pylota.relayed where ${copies}),
+        events as (delete from pylota.outbox where ${events} returning 1) select count(*) as events from events`,
       values,
     );
     discarded = Number(row!.events);
@@ -143,9 +169,9 @@ export async function releaseOutbox(
     !isLocal(stamp, here) && (choice === "keep" || !foreignStamps.includes(stamp))
   );
   if (adopted.length > 0) {
-    const [condition, values] = stamped(adopted);
-    await connection.rows(`update pylota.outbox set stamp = pylota.stamp() where ${condition}`, values);
-    await connection.rows(restampCopies(condition), values);
+    const { events, copies, values } = stamped(adopted);
+    await connection.rows(`update pylota.outbox set stamp = pylota.stamp() where ${events}`, values);
+    await connection.rows(restampCopies(copies), values);
   }
   if (choice === "keep") await connection.run(QUEUE_ORPHANS);
   const [claim] = await connection.rows<{ id: string }>("delete from pylota.service returning id");

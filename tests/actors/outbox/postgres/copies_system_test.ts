@@ -374,6 +374,18 @@ Deno.test(
       assert.equal(await firstTurn(w, url, STAGING), 0, name);
     }
 
+    const loaded = await restored(w.server, "loaded", sql),
+      staging = await restored(w.server, "staging", await dump(shop));
+    assert.equal(await firstTurn(w, loaded, STAGING), 0);
+    await psql(loaded, rows);
+    assert.match(
+      (await pmail({}, "outbox", "release", "--postgres", loaded)).stderr,
+      /includes the events that were emitted here/,
+    );
+    await psql(staging, EMIT(2));
+    await release(staging, "--discard");
+    assert.deepEqual([await psql(staging, WAITING), await psql(staging, COPIES)], ["2", ""]);
+
     // A move brings both ids, as logical replication does, and resumes also where they cannot be read.
     const whole = await dump(shop), grants = sql.match(/(?<=^--.*)grant .* to relay;$/gm).join("");
     const moved = await restored(

@@ -64,13 +64,16 @@ Deno.test("U1, O2: a store of 0.15.0 jumps once it is held or promoted, and 0.15
   await using old = await startService({ ...place.env, PM_UNKNOWN_TYPES: "register" }, await release());
   await call("PUT", "/v1/tenants/shop", {});
   await call("POST", "/v1/events", event);
-  await site.backUp("held");
+  for (const name of ["held", "copy"]) await site.backUp(name);
   const lost = (await call("POST", "/v1/events", event)).body.event.sequence;
   assert.equal(lost, 2);
   await old.end("SIGTERM");
 
-  assert.equal((await site.promote(["--yes"], { PM_STORE: site.path("live") })).error, undefined);
-  for (const name of ["held", "live"]) {
+  await Deno.copyFile(site.path("live"), site.path("unheld"));
+  const { notices } = await site.promote(["--from", site.path("live")]);
+  assert.match(notices.join(), /live\.db is held, but the earlier release that wrote it ignores that/);
+  assert.equal((await site.promote(["--yes"], { PM_STORE: site.path("unheld") })).error, undefined);
+  for (const name of ["held", "unheld"]) {
     const { stop } = await site.start(name, { PM_DELIVERIES: "off" });
     assert.ok((await site.send("later", { owner: "cart" })).event.sequence > lost + 1, name);
     await stop();
