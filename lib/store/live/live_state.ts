@@ -9,8 +9,9 @@
 import { isDeepStrictEqual } from "node:util";
 import { CONFLICT, retryOnConflict } from "../commit/change.ts";
 import type { Check, Kv, KvEntryMaybe, Server } from "../kv.ts";
-import { type SchemaRow, storeKeys } from "../rows/store.ts";
+import { type SchemaRow, type StoredHold, storeKeys } from "../rows/store.ts";
 import { FORMAT_11 } from "../versions/formats.ts";
+import { liveHeartbeats } from "../versions/live_instances.ts";
 import { raisedTo } from "../versions/schema.ts";
 import type { Hold } from "./hold.ts";
 import { lastActivityOf, lastHeartbeatOf } from "./last_activity.ts";
@@ -137,7 +138,16 @@ export class LiveState {
       next.hold = { ...next.hold, as_of: await lastActivityOf(kv) };
     }
     if (holdOf(next, environment) === null) next.environment = environment;
-    // An earlier release knows no hold, and would deliver.
-    return next.hold ? raisedTo(next, FORMAT_11, now()) : next;
+    // An earlier release knows no hold, and would deliver. One that runs already is not stopped (U1).
+    const mayRaise = next.hold && next.version < FORMAT_11 && !await this.#hasEarlierInstance(next.hold);
+    return mayRaise ? raisedTo(next, FORMAT_11, now()) : next;
+  }
+
+  /** A backup has the heartbeats of the live store's instances, which do not count. */
+  async #hasEarlierInstance({ reason, as_of }: StoredHold): Promise<boolean> {
+    const since = reason === "backup" ? as_of ?? 0 : 0;
+    return (await liveHeartbeats(this.d.kv, this.d.now)).some(({ value: { at, store_version = 0 } }) =>
+      at > since && store_version < FORMAT_11
+    );
   }
 }

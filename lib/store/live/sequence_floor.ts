@@ -40,9 +40,9 @@ export const withRaisedFloor = (schema: StoreSchema, now: number): StoreSchema =
 
 /** A held store accepts events, and a backup may be restored twice. So each of its users takes a floor of its own. */
 export function floorOf(schema: StoreSchema, now: number, isHeld = schema.hold !== undefined): number {
-  const { sequence_floor = 0, postponed_floor = 0, hold } = schema, mayJump = takesJumps(schema, now);
-  if (isHeld && (mayJump || hold !== undefined)) return raisedFloor(schema, now);
-  return mayJump ? Math.max(sequence_floor, postponed_floor) : sequence_floor;
+  const { sequence_floor = 0, postponed_floor = 0, version } = schema;
+  if (isHeld && version >= FORMAT_11) return raisedFloor(schema, now);
+  return takesJumps(schema, now) ? Math.max(sequence_floor, postponed_floor) : sequence_floor;
 }
 
 export const nextSequence = (last: number, floor: number): number =>

@@ -56,7 +56,7 @@ Deno.test(
   },
 );
 
-Deno.test("U1, O2: a store of 0.15.0 jumps once it is held or promoted, and 0.15.0 then refuses it", async () => {
+Deno.test("U1, O2: a store of 0.15.0 jumps once it is held or promoted, unless 0.15.0 runs there", async () => {
   await using site = new Site();
   await using place = await makePlace({ ...site.env, PM_STORE: site.path("live"), PM_FIRST_KEY: site.key });
   const event = { tenant: "shop", type: "order.paid", data: {}, owner: "cart" };
@@ -64,7 +64,7 @@ Deno.test("U1, O2: a store of 0.15.0 jumps once it is held or promoted, and 0.15
   await using old = await startService({ ...place.env, PM_UNKNOWN_TYPES: "register" }, await release());
   await call("PUT", "/v1/tenants/shop", {});
   await call("POST", "/v1/events", event);
-  for (const name of ["held", "copy"]) await site.backUp(name);
+  for (const name of ["held", "copy", "rolled-back"]) await site.backUp(name);
   const lost = (await call("POST", "/v1/events", event)).body.event.sequence;
   assert.equal(lost, 2);
   await old.end("SIGTERM");
@@ -80,4 +80,12 @@ Deno.test("U1, O2: a store of 0.15.0 jumps once it is held or promoted, and 0.15
     const refused = await run("start", { ...place.env, PM_STORE: site.path(name) }, [], await release());
     assert.match(refused.stdout + refused.stderr, /it has version 11/, name);
   }
+
+  await using _running = await startService(
+    { ...place.env, PM_STORE: site.path("rolled-back") },
+    await release(),
+  );
+  const beside = await site.start("rolled-back");
+  assert.equal((await site.send("beside", { owner: "cart" })).event.sequence, lost);
+  assert.equal(beside.service.system.schema.storedVersion, FORMAT_11 - 1);
 });
