@@ -101,7 +101,7 @@ export async function holdStore(
   try {
     const row = withHold((await schemaOf(kv))!, { reason, as_of: guardedClock.now() });
     await kv.atomic().set(storeKeys.schema(), row).commit();
-    // A higher version would make them refuse it, but would also say that the store is migrated.
+    // A higher version would make that release refuse the store, but would also say that the store is migrated.
     if (schemaOfRows(row).version < FORMAT_11) {
       notice(`${shown} is held, but the earlier release that wrote it ignores that. Do not start it there.`);
     }
