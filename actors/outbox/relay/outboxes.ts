@@ -15,7 +15,6 @@ import { type Listing, listRows } from "../../../lib/store/listing.ts";
 import { type OutboxIdentity, outboxKeys, type OutboxRow } from "../../../lib/store/rows/outboxes.ts";
 import { storeKeys } from "../../../lib/store/rows/store.ts";
 import { capUtf8 } from "../../../lib/text/text.ts";
-import { changesOf } from "../../audit/changes.ts";
 import { auditWrites } from "../../audit/write.ts";
 import { isForUnknownType } from "../../event_types/catalogue.ts";
 import { ABANDONED_MS, hasMoved } from "./moves.ts";
@@ -102,7 +101,8 @@ export function makeOutboxes(
   /** A promotion learns from it of an outbox that the backup does not know. */
   function additionAudit(name: string): Write[] {
     const about = { tenant: null, partner: null, subject: "platform" };
-    const changes = changesOf(null, { name }, ["name"]);
+    // `changesOf` would mask a database's name that looks like a secret. An address has no password.
+    const changes = [{ field: "name", old: null, new: name }];
     return auditWrites(d, { action: "outbox.added", by: "service", ...about, changes });
   }
 

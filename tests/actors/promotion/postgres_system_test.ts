@@ -178,7 +178,9 @@ for (const option of ["--from", "--audit"]) {
     `promote ${option}: an outbox sends no copy that was withdrawn while its relay was stopped`,
     postgres,
     async () => {
-      const PM_OUTBOX = (await sharedPostgres()).url();
+      const server = await sharedPostgres(), database = `shop_${"a1b2c3d4e5".repeat(5)}`;
+      await psql(server.url(), `create database ${database}`);
+      const PM_OUTBOX = server.url(database);
       await psql(PM_OUTBOX, OUTBOX_SQL);
       await using site = await Site.open();
       const { path } = await site.endpoint("a");
@@ -213,7 +215,7 @@ for (const option of ["--from", "--audit"]) {
         const { error } = await site.promote([option, source], { PM_OUTBOX: "postgres://127.0.0.1:1/other" });
         assert.match(
           error,
-          /confirmation.* outbox at 127\.0\.0\.1:\d+\/postgres .* in PM_OUTBOX, which now names .*other/,
+          /confirmation.* outbox at 127\.0\.0\.1:\d+\/shop_(a1b2c3d4e5){5} .* in PM_OUTBOX, which now names .*other/,
         );
       }
       assert.equal((await site.promote([option, source], { PM_OUTBOX })).error, undefined);
