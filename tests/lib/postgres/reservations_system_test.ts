@@ -139,15 +139,22 @@ Deno.test(
 );
 
 Deno.test(
-  "O2: instances that append to the same owners at once number them without gaps or conflicts",
+  "O2: instances that append to the same owners at once leave no gaps, and a current reservation has no conflict",
   real,
   () =>
     ownerWorld(async ({ tenant, now }) => {
       const OWNERS = 20, ROUNDS = 10, server = await sharedPostgres();
       using first = await open(server.url()), second = await open(server.url());
       await first.kv.atomic().set(tenantKeys.tenant(tenant.id), tenant).commit();
-      let refused = 0;
+      let refused = 0, outdated = 0;
       const instances = [first, second].map(({ kv }) => {
+        // The server's scheduler decides whether a statement's snapshot is older than its lock (see `RESERVE`).
+        const reserve = kv.reserve!.bind(kv);
+        kv.reserve = async <T>(key: Key<T>) => {
+          const reserved = await reserve(key);
+          if (reserved && reserved.entry.versionstamp !== (await kv.get(key)).versionstamp) outdated++;
+          return reserved;
+        };
         const committer = makeCommitter(kv, { maxInFlight: 1 });
         const commit = (unit: Unit) =>
           committer.commit(unit).then((settled) => (refused += settled.ok ? 0 : 1, settled));
@@ -169,7 +176,7 @@ Deno.test(
           Promise.all(sequences.flatMap((_, n) => [append(0, n), append(1, n)])),
         );
       }
-      assert.equal(refused, 2);
+      assert.equal(refused, 2 + outdated);
       for (const found of sequences) {
         assert.deepEqual(found.toSorted((a, b) => a - b), found.map((_, i) => i + 1));
       }

@@ -64,7 +64,8 @@ const RESERVATION_LOCKS = 1887005808;
 
 /**
  * Takes the locks $2 and reads the rows $1, and releases the locks $3. Only in a session of our own: the locks outlast
- * the transaction.
+ * the transaction. The snapshot is older than the locks, so a row can miss a commit whose instance released it in
+ * between. That is rare, and the check of the next commit finds it.
  */
 const RESERVE =
   `select c.position::int, pg_try_advisory_lock(${RESERVATION_LOCKS}, c.lock)::int, r.value, r.version
